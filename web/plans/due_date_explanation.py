@@ -1,4 +1,4 @@
-"""Why a step of a plan is due that day, for everybody who sees the plan."""
+"""The route that explains a step's due date to anyone who can see the plan."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from workflows.plans.schedule.cycles import plan_key
 @blueprint.get("/<cycle>/<unit>/due/<task_id>")
 @signed_in
 def due_sum(cycle: str, unit: str, task_id: str) -> str:
-    """Tell how the due date of a step came about."""
+    """Show how a step's due date was calculated."""
     with reading() as read:
         key = visible_document(read, current_user, plan_key(cycle, unit)).plan_key
-        clock = find_sum(read, task_id)
-        # Of what is none of this plan's nothing is told, not even that it exists.
-        return render_sum(read, clock if clock is not None and clock.business_key == key else None)
+        deadline = find_sum(read, task_id)
+        # Another plan's deadline is treated as missing, so that its existence is not revealed.
+        return render_sum(read, deadline if deadline is not None and deadline.business_key == key else None)

@@ -1,4 +1,4 @@
-"""The files with an agency's data: attached and taken out in its task, opened by those who make the plan."""
+"""Routes with which an agency attaches files to its data, and planners download them."""
 
 from __future__ import annotations
 
@@ -34,79 +34,82 @@ returns = Blueprint("returns", __name__)
 
 
 def attached_slots(read: Reading, task: Task) -> Contribution | None:
-    """The files of an agency in its own task; in every other task of the plan all that they have sent."""
+    """Return the panel with an agency's own files in its task, or with all agencies' files in other tasks."""
     key = task.business_key or ""
-    owed = agency_files.return_of(read.session, task)
-    if owed is not None and task.is_offered_to(current_user.person_id, current_user.actor.groups):
-        context = _context(read, task, owed)
+    data_return = agency_files.return_of(read.session, task)
+    if data_return is not None and task.is_offered_to(current_user.person_id, current_user.actor.groups):
+        context = _context(read, task, data_return)
         if not context["files"] and task.ended_at is not None:
             return None
         return Contribution("plans/slots/attached.html", context)
     document = find_document(read.session, key) if key else None
     if document is None:
         return None
-    sent = agency_files.sent_to(read.session, document, current_user.actor)
-    is_own, senders = reader_of(current_user.actor.capacity, document) is Reader.OWN, {one.unit for one in sent}
-    owed_rows = owed_to(read.session, document) if is_own or senders else ()
-    returned = [row for row in owed_rows if row.returned_at and (is_own or row.unit in senders)]
+    agency_uploads = agency_files.sent_to(read.session, document, current_user.actor)
+    is_own_unit, senders = (
+        reader_of(current_user.actor.capacity, document) is Reader.OWN,
+        {file.unit for file in agency_uploads},
+    )
+    agencies = owed_to(read.session, document) if is_own_unit or senders else ()
+    returned = [row for row in agencies if row.returned_at and (is_own_unit or row.unit in senders)]
     if not returned:
         return None
-    title, is_read_now = str(_("What the offices have sent")), task.element_id in {"close_collection", "analysis"}
-    shown = {"returned": returned, "sent": sent, "key": key, "is_subject": is_read_now}
-    return Contribution("plans/slots/sent_files.html", shown, title)
+    title, is_subject = str(_("What the offices have sent")), task.element_id in {"close_collection", "analysis"}
+    panel_context = {"returned": returned, "sent": agency_uploads, "key": key, "is_subject": is_subject}
+    return Contribution("plans/slots/sent_files.html", panel_context, title)
 
 
 @returns.post("/data/<task_id>/attach")
 @signed_in
 @takes_files
 def attach(task_id: str) -> AnyResponse:
-    """Attach files to the data of a task; all of them or none."""
+    """Attach files to an agency's data. Either all files are stored or none."""
     with reading() as read:
         _owed(read, visible_task(read, current_user, task_id))
-    sent = sent_files()
-    if problems := Wanted().problems(sent):
+    uploads = sent_files()
+    if problems := Wanted().problems(uploads):
         return _answer(task_id, wrong=[problem.message for problem in problems])
-    with receiving(composition().files, sent, photographs=True) as coming:
-        if coming.problems:
-            wrong = [problem.message for problem in coming.problems]
-            return _answer(task_id, wrong=wrong, status=503 if coming.unavailable else 422)
+    with receiving(composition().files, uploads, photographs=True) as incoming:
+        if incoming.problems:
+            errors = [problem.message for problem in incoming.problems]
+            return _answer(task_id, wrong=errors, status=503 if incoming.unavailable else 422)
 
-        def keep(uow: UnitOfWork) -> None:
-            owed, quota = _owed(uow, claim_for_work(uow, task_id)), composition().settings.plan_quota
-            for name, file in coming.files:
+        def store_files(uow: UnitOfWork) -> None:
+            data_return, quota = _owed(uow, claim_for_work(uow, task_id)), composition().settings.plan_quota
+            for name, file in incoming.files:
                 agency_files.attach(
-                    uow.session, owed, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now
+                    uow.session, data_return, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now
                 )
-            coming.keep()
+            incoming.keep()
 
         try:
-            transact(keep)
+            transact(store_files)
         except FileRefused as refused:
             return _answer(task_id, wrong=[told_refusal(refused, "")])
-        coming.stay()
-    told = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(sent))
-    return _answer(task_id, told=told)
+        incoming.stay()
+    confirmation = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(uploads))
+    return _answer(task_id, told=confirmation)
 
 
 @returns.post("/data/<task_id>/detach")
 @signed_in
 def detach(task_id: str) -> AnyResponse:
-    """Take a file out of the data of a task."""
+    """Remove a file from an agency's data."""
 
-    def take_out(uow: UnitOfWork) -> str | None:
+    def remove_file(uow: UnitOfWork) -> str | None:
         _owed(uow, visible_task(uow, current_user, task_id))
         return agency_files.detach(
             uow.session, _owed(uow, claim_for_work(uow, task_id)), request.form.get("attached", "")
         )
 
-    name = transact(take_out)
+    name = transact(remove_file)
     return _answer(task_id, told=_("“%(name)s” was removed.", name=name) if name else "")
 
 
 @returns.get("/<cycle>/<unit>/data/<int:file_id>")
 @signed_in
 def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
-    """Answer a file that came with an agency's data."""
+    """Send a file that came with an agency's data."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         file = agency_files.readable_file(read.session, document, file_id, current_user.actor)
@@ -114,30 +117,30 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
 
 
 def _owed(read: Reading, task: Task) -> DataReturn:
-    """Return the data that this person is at work on."""
-    owed = agency_files.return_of(read.session, task)
-    if owed is None:
+    """Return the task's data return, after checking that the user may still work on it."""
+    data_return = agency_files.return_of(read.session, task)
+    if data_return is None:
         raise StateConflict("Expected a task by which an agency sends its data, but it is another.")
     if task.ended_at is not None:
         raise TaskNotActive
     if not can_work_on(read, task, current_user.actor):
         raise NotAuthorized
-    return owed
+    return data_return
 
 
-def _context(read: Reading, task: Task, owed: DataReturn) -> Mapping[str, Any]:
-    files = agency_files.files_of(read.session, owed)
+def _context(read: Reading, task: Task, data_return: DataReturn) -> Mapping[str, Any]:
+    files = agency_files.files_of(read.session, data_return)
     return {
         "task": task,
         "files": files,
-        "unsent": {file.id for file in files if not agency_files.is_sent(file, owed)},
+        "unsent": {file.id for file in files if not agency_files.is_sent(file, data_return)},
         "is_mine": can_work_on(read, task, current_user.actor),
         "limit": composition().settings.upload_limit,
     }
 
 
 def _answer(task_id: str, *, told: str = "", wrong: Sequence[str] = (), status: int = 422) -> AnyResponse:
-    """Answer the list alone where a script asks, so that what is typed into the task stays."""
+    """Render only the file list for htmx, which preserves the task form's input. Otherwise redirect."""
     if not request.headers.get("HX-Request"):
         for message in filter(None, (told, *wrong)):
             flash(message, "due" if wrong else "done")

@@ -1,4 +1,4 @@
-"""The files of a plan: upload to its draft, download by whoever sees the plan, take out of a draft."""
+"""Routes that upload, download and remove the files of a plan."""
 
 from __future__ import annotations
 
@@ -65,28 +65,35 @@ files.add_app_template_global(accepted_endings)
 @signed_in
 @takes_files
 def upload(cycle: str, unit: str) -> AnyResponse:
-    """Attach files to the draft of a plan, or to the plan as a whole; all of them or none."""
+    """Attach files to a plan's draft, or to the plan as a whole. Either all are stored or none."""
     key = plan_key(cycle, unit)
     with reading() as read:
         document = visible_document(read, current_user, key)
         _to_draft(document)
-        answers = is_answering(read.session, document)
-        wanted, sent = Wanted.from_form(), sent_files()
-        old = read.session.get(PlanFile, wanted.replaces) if wanted.replaces is not None else None
-        instead = wanted.kind_instead_of(FileRole(old.role)) if old and old.document_id == document.id else None
-    problems = wanted.problems(sent)
-    if problems or wanted.role is None:
-        return _refused(key, wanted, problems)
-    role, whole = instead or wanted.role, wanted.whole_plan or (answers and wanted.goes_with_an_answer)
-    with receiving(composition().files, sent, role) as coming:
-        if coming.problems:
-            return _refused(key, wanted, coming.problems, status=503 if coming.unavailable else 422)
+        is_answering_body = is_answering(read.session, document)
+        upload_options, uploads = Wanted.from_form(), sent_files()
+        old_file = read.session.get(PlanFile, upload_options.replaces) if upload_options.replaces is not None else None
+        replacement_role = (
+            upload_options.kind_instead_of(FileRole(old_file.role))
+            if old_file and old_file.document_id == document.id
+            else None
+        )
+    problems = upload_options.problems(uploads)
+    if problems or upload_options.role is None:
+        return _refused(key, upload_options, problems)
+    role, for_whole_plan = (
+        replacement_role or upload_options.role,
+        upload_options.whole_plan or (is_answering_body and upload_options.goes_with_an_answer),
+    )
+    with receiving(composition().files, uploads, role) as incoming:
+        if incoming.problems:
+            return _refused(key, upload_options, incoming.problems, status=503 if incoming.unavailable else 422)
 
         def attach(uow: UnitOfWork) -> tuple[list[Uploaded], str]:
-            commands.ensure_room(uow, key, coming=coming.size, quota=composition().settings.plan_quota)
-            place = Vacated("", to_edition=not whole)
-            if wanted.replaces is not None:
-                place = commands.give_way(uow, key, wanted.replaces)
+            commands.ensure_room(uow, key, coming=incoming.size, quota=composition().settings.plan_quota)
+            destination = Vacated("", to_edition=not for_whole_plan)
+            if upload_options.replaces is not None:
+                destination = commands.give_way(uow, key, upload_options.replaces)
             uploaded = [
                 commands.attach_file(
                     uow,
@@ -94,27 +101,27 @@ def upload(cycle: str, unit: str) -> AnyResponse:
                     file.stored,
                     name=name,
                     role=role,
-                    to_edition=place.to_edition,
-                    supersedes=place.supersedes,
+                    to_edition=destination.to_edition,
+                    supersedes=destination.supersedes,
                 )
-                for name, file in coming.files
+                for name, file in incoming.files
             ]
-            coming.keep()
-            return uploaded, place.name
+            incoming.keep()
+            return uploaded, destination.name
 
         try:
             uploaded, replaced = transact(attach)
         except PlanClosed:
-            told = _("This plan is finished and no longer accepts files.")
-            return _refused(key, wanted, [UploadProblem("upload-file", told)])
+            message = _("This plan is finished and no longer accepts files.")
+            return _refused(key, upload_options, [UploadProblem("upload-file", message)])
         except PlanNotFound:
-            told = _("The file that was to be replaced no longer exists. Choose again.")
-            return _refused(key, wanted, [UploadProblem("upload-replaces", told)])
+            message = _("The file that was to be replaced no longer exists. Choose again.")
+            return _refused(key, upload_options, [UploadProblem("upload-replaces", message)])
         except FileRefused as refused:
-            return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
-        coming.stay()
+            return _refused(key, upload_options, [UploadProblem("upload-file", told_refusal(refused, ""))])
+        incoming.stay()
         if role is FileRole.PLAN and composition().settings.public_site:
-            for _name, file in coming.files:
+            for _name, file in incoming.files:
                 start_check(file.stored)
     return _accepted(key, uploaded, replaced)
 
@@ -141,44 +148,44 @@ def begin(cycle: str, unit: str) -> AnyResponse:
 @files.get("/<cycle>/<unit>/files/<int:file_id>")
 @signed_in
 def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
-    """Answer a file, once it is written down who reads it; only a PDF may be looked at, everything else is saved."""
+    """Log the access and send a file. Only a PDF can be shown inline, and other files are downloaded."""
     with reading() as read:
         _document, file = readable_file(read, plan_key(cycle, unit), file_id)
     return answer_file(file)
 
 
 def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
-    """Answer that a file is not what its hash names."""
+    """Return the error response for a file that does not match its hash."""
     if isinstance(file, PlanFile) and file.role in WRITTEN:
         alarm(file)
     return not_as_hashed(file.sha256)
 
 
 def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
-    """Answer the bytes of a file to somebody who may read it."""
+    """Send a file to a user whose permission has already been checked."""
     opened = open_stored(file)
     return damaged(file) if opened is None else answer_bytes(file, *opened)
 
 
-def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> AnyResponse:
-    """Answer bytes that were found intact as those of a file, once it is written down who reads them."""
-    name, shown = file.name, file.media_type == PDF and request.args.get("show") == "1"
-    begin = request.range.ranges[0][0] if request.range is not None else 0
+def answer_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> AnyResponse:
+    """Log the access, then send a file's bytes, which have already been verified."""
+    name, is_inline = file.name, file.media_type == PDF and request.args.get("show") == "1"
+    range_start = request.range.ranges[0][0] if request.range is not None else 0
     try:
         if isinstance(file, PlanFile):
             with reading() as read:
                 name = with_edition(read.session, name, file.edition_id)
-        write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED, goes_on=bool(begin))
+        write_down(file, ReadingWay.SHOWN if is_inline else ReadingWay.SAVED, goes_on=bool(range_start))
     except BaseException:
-        bytes_of.close()
+        stream.close()
         raise
-    return send_bytes(file, bytes_of, size, name=name, shown=shown)
+    return send_bytes(file, stream, size, name=name, shown=is_inline)
 
 
 @files.post("/<cycle>/<unit>/files/<int:file_id>/remove")
 @signed_in
 def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
-    """Take a file out of a draft."""
+    """Remove a file from a draft."""
     key = plan_key(cycle, unit)
 
     def detach(uow: UnitOfWork) -> tuple[str, bool]:
@@ -187,25 +194,27 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
         file = get_file(uow.session, file_id)
         if file.document_id != document.id:
             raise PlanNotFound(f"Expected a file of {key}, but {file_id} is another's.", file=file_id)
-        taken = file.name, file.edition_id is None
+        removed = file.name, file.edition_id is None
         commands.detach_file(uow, file_id)
-        return taken
+        return removed
 
     try:
-        name, of_the_plan = transact(detach)
+        name, was_plan_level = transact(detach)
     except EditionFrozen:
         flash(_("In the meantime this edition was handed in or decided on; its files stay as they are."), "due")
     else:
-        of_draft = _("“%(name)s” was removed from the draft.", name=name)
-        flash(_("“%(name)s” was removed from the plan.", name=name) if of_the_plan else of_draft, "done")
+        draft_message = _("“%(name)s” was removed from the draft.", name=name)
+        flash(_("“%(name)s” was removed from the plan.", name=name) if was_plan_level else draft_message, "done")
     return redirect(_back(key), code=303)
 
 
-def write_down(file: PlanFile | ReturnFile, way: ReadingWay, *, goes_on: bool) -> None:
-    """Write down that somebody reads a file, in a transaction of its own; nobody reads one that cannot be told."""
+def write_down(file: PlanFile | ReturnFile, access_mode: ReadingWay, *, goes_on: bool) -> None:
+    """Log that the user reads a file, in a separate transaction. If logging fails, the file is not sent."""
     if request.method == "HEAD":
         return
-    transact(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
+    transact(
+        lambda uow: keep_reading(uow.session, file, way=access_mode, goes_on=goes_on, actor=uow.actor, now=uow.now)
+    )
 
 
 def _to_draft(document: Document) -> None:
@@ -215,63 +224,65 @@ def _to_draft(document: Document) -> None:
 
 def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyResponse:
     edition = uploaded[-1].edition
-    names = ", ".join(one.name for one in uploaded)
+    names = ", ".join(file.name for file in uploaded)
     if edition is None and replaced:
-        told = _("“%(new)s” has replaced “%(old)s” in the plan's general files.", new=names, old=replaced)
+        message = _("“%(new)s” has replaced “%(old)s” in the plan's general files.", new=names, old=replaced)
     elif edition is None:
-        told = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", len(uploaded))
+        message = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", len(uploaded))
     elif replaced:
-        told = _("“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition)
+        message = _(
+            "“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition
+        )
     else:
-        told = ngettext(
+        message = ngettext(
             "%(num)d file added to edition %(edition)s.",
             "%(num)d files added to edition %(edition)s.",
             len(uploaded),
             edition=edition,
         )
-    told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
+    message = " ".join([message, *(_told_namesake(file) for file in uploaded if file.replaced or file.doubles)])
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
-        told = f"{told} {told_readers(view.page, uploaded[-1].file_id)}"
-        still_open = told_still_open(view.page, {one.file_id for one in uploaded}, replaced)
+        message = f"{message} {told_readers(view.page, uploaded[-1].file_id)}"
+        still_open = told_still_open(view.page, {file.file_id for file in uploaded}, replaced)
         submitted = view.at_the_centre
     if not request.headers.get("HX-Request"):
         if submitted is not None and edition is not None:
-            flash(f"{submitted.fact} {told}", "due")
+            flash(f"{submitted.fact} {message}", "due")
         else:
-            flash(told, "done")
+            flash(message, "done")
         if still_open:
             flash(still_open, "due")
         return redirect(_back(key, edition), code=303)
     with reading() as read:
-        answer = make_response(_part(key, told=told, still_open=still_open))
+        response = make_response(_part(key, told=message, still_open=still_open))
         labels = dict(edition_choices(read.session, key))
     if edition is not None:
         added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}
-        answer.headers["HX-Trigger"] = json.dumps({"reference-added": added})
-    return answer
+        response.headers["HX-Trigger"] = json.dumps({"reference-added": added})
+    return response
 
 
 def _told_namesake(file: Uploaded) -> str:
     if file.replaced:
         return str(_("“%(name)s” has replaced the file of the same name.", name=file.name))
-    told = _("Another “%(name)s” stays beside it: it is of another kind, or was submitted already.", name=file.name)
-    return str(told)
+    message = _("Another “%(name)s” stays beside it: it is of another kind, or was submitted already.", name=file.name)
+    return str(message)
 
 
-def _refused(key: str, wanted: Wanted, problems: Sequence[UploadProblem], *, status: int = 422) -> AnyResponse:
+def _refused(key: str, upload_options: Wanted, problems: Sequence[UploadProblem], *, status: int = 422) -> AnyResponse:
     log.info("upload_refused", plan=key, count=len(problems))
     if request.headers.get("HX-Request"):
-        answer = make_response(_part(key, wanted=wanted, problems=problems), status)
+        response = make_response(_part(key, wanted=upload_options, problems=problems), status)
     else:
         with reading() as read:
             document = visible_document(read, current_user, key)
             view = PlanView(read, current_user, document)
-            page = render_page(read, document, view, tab="documents", wanted=wanted, problems=problems)
-        answer = make_response(page, status)
+            page = render_page(read, document, view, tab="documents", wanted=upload_options, problems=problems)
+        response = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:
-        answer.headers["Retry-After"] = RETRY_AFTER
-    return answer
+        response.headers["Retry-After"] = RETRY_AFTER
+    return response
 
 
 def _part(
@@ -283,7 +294,7 @@ def _part(
     still_open: str = "",
 ) -> str:
     with reading() as read:
-        offered = write_shown(offered_of(read.session, key))  # before the list, which is then no older than it
+        offered = write_shown(offered_of(read.session, key))  # Read first, so the list is at least as recent.
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         return render_template(
             "plans/_documents.html",
@@ -301,8 +312,8 @@ def _part(
 
 
 def _back(key: str, edition: int | None = None) -> str:
-    """Return where the person came from: the task, with the new edition to choose, or the plan's documents."""
-    cycle, _sign, unit = key.partition("/")
+    """Return the URL of the user's task, with the new edition selected, or else of the plan's documents."""
+    cycle, _slash, unit = key.partition("/")
     back = local_address(request.form.get("next"), "")
     if not back:
         return url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts")

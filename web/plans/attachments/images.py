@@ -37,7 +37,10 @@ def send_image(sha256: str, cache_control: str) -> Response:
 def send_archive(content: bytes, name: str) -> Response:
     """Return a content file with its images and evidence, named by hash, as ZIP; raises SealBroken for damage."""
     files = evidence_files(from_file(content))
-    evidence = {sha256: f"evidence/{sha256}{KIND_OF_TYPE[one.media_type].ending}" for sha256, one in files.items()}
+    evidence = {
+        sha256: f"evidence/{sha256}{KIND_OF_TYPE[evidence_file.media_type].ending}"
+        for sha256, evidence_file in files.items()
+    }
     with ExitStack() as cleanup:
         file = cleanup.enter_context(tempfile.TemporaryFile())
         with zipfile.ZipFile(file, "w") as archive:

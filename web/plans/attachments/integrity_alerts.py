@@ -1,4 +1,4 @@
-"""Whoever comes upon sealed content that is not what its hash names alarms the administrators."""
+"""Alerts the administrators when a request finds sealed content that does not match its hash."""
 
 from __future__ import annotations
 
@@ -16,16 +16,19 @@ log = structlog.get_logger("web.plans")
 
 
 def alarm(file: PlanFile, actor: Actor | None = None) -> None:
-    """Tell them once a day, in a transaction of its own: the act that met the file is refused, or only reads."""
+    """Notify the administrators after the request, at most once a day.
+
+    This needs its own transaction, because the request that found the file is rejected or read-only.
+    """
     file_id, sha256 = file.id, file.sha256
 
     @after_this_request
     def afterwards(answer: Response) -> Response:
         log.error("seal_broken", sha256=sha256)
-        if is_prefetch():  # it may not write, so the click requests the page again and raises the alarm
+        if is_prefetch():  # A prefetch may not write. The click requests the page again and sends the alert.
             return Response(status=HTTPStatus.NO_CONTENT)
         try:
             transact(lambda uow: tell_administrators(uow, file_id), actor=actor)
-        except EngineError:  # the page that says so must still arrive; the next reader tells them
+        except EngineError:  # The error page must still be sent. The next reader triggers the alert.
             log.exception("seal_alarm_failed", sha256=sha256)
         return answer

@@ -1,4 +1,4 @@
-"""Tells whoever decides on a publication what personal data its books contain. It never blocks the decision."""
+"""Warns the person who decides on a publication of personal data in its books, without blocking it."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def start_check(file: PlanFile | StoredFile) -> Future[DocumentCheck]:
 
 
 def book_concerns(name: str, file: PlanFile | StoredFile) -> list[Concern]:
-    """Return the result of a book's check; nothing where the public site is switched off."""
+    """Return the concerns from a book's check, or none if the public site is switched off."""
     if not composition().settings.public_site:
         return []
     is_new = _checks.get(composition().files.path_of(file.sha256)) is None

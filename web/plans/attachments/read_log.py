@@ -1,4 +1,4 @@
-"""Who has read the files of a plan: for those who write it, who head its unit, administrators and auditors."""
+"""Shows a plan's file access log to its planners, its unit's heads, administrators and auditors."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ def index(cycle: str, unit: str) -> str:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_see_readers(current_user, document):
             raise NotAuthorized
-        found = readings_of(read.session, document.id, limit=ON_A_PAGE + 1, before=before)
-        shown, pagination = cursor_page("before", found, ON_A_PAGE, lambda one: one.id)
+        records = readings_of(read.session, document.id, limit=ON_A_PAGE + 1, before=before)
+        page_records, pagination = cursor_page("before", records, ON_A_PAGE, lambda record: record.id)
         people = directory()
         return render_template(
             "plans/readers.html",
             document=document,
             cycle=cycle,
             unit=unit,
-            readings=shown,
+            readings=page_records,
             pagination=pagination,
             editions=editions_holding(read.session, [document.id]),
-            names=people.names_then(read.session, sorted({each.person_id for each in found})),
+            names=people.names_then(read.session, sorted({record.person_id for record in records})),
             capacities={
                 capacity: people.capacity_title(read.session, capacity)
-                for capacity in sorted({each.capacity for each in found})
+                for capacity in sorted({record.capacity for record in records})
             },
         )

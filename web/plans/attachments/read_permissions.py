@@ -1,4 +1,4 @@
-"""Which files of a plan the signed-in person reads."""
+"""Checks which files of a plan the signed-in person may read."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
     """Return a plan and a file of it that the signed-in person may read.
 
     Raises:
-        PlanNotFound: There is none, or it is not for them.
+        PlanNotFound: The plan or file does not exist, or the person may not read it.
     """
     document = visible_document(read, current_user, key)
     file = get_file(read.session, file_id)
@@ -33,7 +33,7 @@ def ensure_readable(read: Reading, document: Document, file: PlanFile) -> None:
     """Check that the signed-in person may read a file of a plan.
 
     Raises:
-        PlanNotFound: The plan or the file is not for them.
+        PlanNotFound: The person may not read the plan or the file.
     """
     visible(read, current_user, document)
     reader = _reader(document, of_edition=file.edition_id is not None)
@@ -44,7 +44,7 @@ def ensure_readable(read: Reading, document: Document, file: PlanFile) -> None:
 
 
 def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:
-    """Return the same of the content of an edition; raises PlanNotFound for any other file, too."""
+    """Return a plan and a readable content file. Raise `PlanNotFound` for any other kind of file, too."""
     document, file = readable_file(read, plan_key(cycle, unit), file_id)
     if file.role != FileRole.CONTENT:
         raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
@@ -52,24 +52,24 @@ def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tupl
 
 
 def readable_contents(read: Reading, document: Document) -> list[tuple[Edition, PlanFile]]:
-    """Return of a plan that they see the editions whose content they read, each with that file, the oldest first."""
+    """Return the editions of a visible plan that the user may read, with their content files, oldest first."""
     return readable_among(read, document, sealing.contents_of(read.session, document))
 
 
 def readable_among(
-    read: Reading, document: Document, found: list[tuple[Edition, PlanFile]]
+    read: Reading, document: Document, edition_files: list[tuple[Edition, PlanFile]]
 ) -> list[tuple[Edition, PlanFile]]:
-    """Return those of a visible plan's editions and files that the signed-in person may read."""
+    """Filter a visible plan's editions and files to the ones that the signed-in person may read."""
     reader = _reader(document, of_edition=True)
-    open_to = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
+    readable_editions = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
     return [
-        (one, file)
-        for one, file in found
-        if open_to.has(one.id) and reads_file(reader, file.role, withheld=file.withheld)
+        (edition, file)
+        for edition, file in edition_files
+        if readable_editions.has(edition.id) and reads_file(reader, file.role, withheld=file.withheld)
     ]
 
 
 def _reader(document: Document, *, of_edition: bool) -> Reader:
     if of_edition and is_kept_from_drafts(current_user, document):
-        return Reader.WATCHER  # who reads whatever was sent on
+        return Reader.WATCHER  # A watcher reads everything that was submitted.
     return reader_of(current_user.actor.capacity, document)

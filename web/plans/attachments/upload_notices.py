@@ -1,4 +1,4 @@
-"""What is said after an upload of who reads it, and of a first copy that partners still read."""
+"""Builds the messages after an upload about who can read the file and any earlier copy of it."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from workflows.plans.states import WITHHOLDABLE
 
 
 def told_readers(page: PlanPage, file_id: int) -> str:
-    """Return as what a file is kept, and whether partners read it."""
-    file = next((one for one in _files(page) if one.id == file_id), None)
+    """Return a message that states a file's role and whether partners can read it."""
+    file = next((candidate for candidate in _files(page) if candidate.id == file_id), None)
     if file is None:
         return ""
     kind = labels.file_role(file.role, page.summary.level)
@@ -28,19 +28,25 @@ def told_readers(page: PlanPage, file_id: int) -> str:
 
 
 def told_still_open(page: PlanPage, file_ids: Collection[int], replaced: str) -> str:
-    """Return which files stay open to partners that have the bytes or the name of closed ones, or gave way to them."""
-    closed = [one for one in _files(page) if one.id in file_ids and one.partners == "never"]
+    """Return a warning if partners can still read an earlier copy of a file that is closed to them.
+
+    A copy has the same bytes or name as one of the new files, or the name of the file that they replaced.
+    """
+    closed = [file for file in _files(page) if file.id in file_ids and file.partners == "never"]
     if not closed:
         return ""
-    hashes, names = {one.sha256 for one in closed}, {replaced, *(one.name for one in closed)}
-    first = [one for one in _files(page) if one.partners != "never" and (one.sha256 in hashes or one.name in names)]
-    if not first:
+    hashes, names = {file.sha256 for file in closed}, {replaced, *(file.name for file in closed)}
+    open_copies = [
+        file for file in _files(page) if file.partners != "never" and (file.sha256 in hashes or file.name in names)
+    ]
+    if not open_copies:
         return ""
-    told = _(
-        "The first copy is still open to partners: “%(names)s”.", names="”, “".join(sorted({one.name for one in first}))
+    warning = _(
+        "The first copy is still open to partners: “%(names)s”.",
+        names="”, “".join(sorted({file.name for file in open_copies})),
     )
     remedy = _("Remove it; if it was submitted already, choose “Withhold from partners” among the plan's documents.")
-    return f"{told} {remedy}" if any(one.role in WITHHOLDABLE for one in first) else str(told)
+    return f"{warning} {remedy}" if any(file.role in WITHHOLDABLE for file in open_copies) else str(warning)
 
 
 def _files(page: PlanPage) -> list[FileView]:

@@ -40,12 +40,12 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
             view = PlanView(read, current_user, document)
             return make_response(render_page(read, document, view, tab="documents", problems=problems), 422)
 
-    def act(uow: UnitOfWork) -> None:
+    def save(uow: UnitOfWork) -> None:
         set_withheld(uow, get_document(uow.session, key), file_id, withholds=withholds, reason=reason)
 
-    transact(act)
-    withheld = _(
+    transact(save)
+    withheld_message = _(
         "“%(name)s” is withheld from partners. “File access log” shows who has already accessed it.", name=name
     )
-    flash(withheld if withholds else _("“%(name)s” is no longer withheld from partners.", name=name), "done")
+    flash(withheld_message if withholds else _("“%(name)s” is no longer withheld from partners.", name=name), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts"), code=303)

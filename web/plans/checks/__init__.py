@@ -1,4 +1,4 @@
-"""Findings in the content of a plan: beside fields, before a hand-over and before those who decide; pinned remarks."""
+"""Shows a plan's content findings next to fields, before submission and to reviewers, who can pin remarks."""
 
 from __future__ import annotations
 

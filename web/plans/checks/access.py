@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""This package's rows of the access table, which state the response that each user gets on each route."""
 
 from __future__ import annotations
 
@@ -29,12 +29,17 @@ from web.plans.access import READ_LINES
 _WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
 _WRITE: Final = (
     *(
-        replace(one, answers={Answer.CHECKED if said is Answer.YES else said: who for said, who in one.answers.items()})
-        for one in written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT)
+        replace(
+            row,
+            answers={
+                Answer.CHECKED if answer is Answer.YES else answer: users for answer, users in row.answers.items()
+            },
+        )
+        for row in written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT)
     ),
     line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
 )
-"""Their forms name something of the content, which is checked."""
+"""Rows for routes whose forms refer to a content object, which is validated."""
 WRITE_LINES: Final = (
     *written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT),
     line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
@@ -66,4 +71,4 @@ ROUTES: Final = (
         Route("GET", "findings.rules", _l("Findings that block a step"), page_lines(OVERSEERS)),
         Route("POST", "findings.save_rules", _l("Change which findings block a step"), page_lines(ADMINISTRATORS)),
     ),
-)  # fmt: skip
+)

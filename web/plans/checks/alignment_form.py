@@ -56,7 +56,7 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
             super().prepare(uow)
 
     def save(self, uow: UnitOfWork) -> None:
-        """Run the command."""
+        """Add or remove the selected links."""
         finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes, seen=self.seen)
 
     def _links(self) -> list[Alignment]:

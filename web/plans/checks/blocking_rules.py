@@ -33,7 +33,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REASON: _l("blocks unless dismissed"),
     Demand.FREE: _l("warning only"),
 }
-"""The strictest first."""
+"""The labels of the blocking levels, strictest first."""
 _ACT: Final = "findings"
 _STEPS: Final = {"/".join(step): step for step in STEPS}
 
@@ -44,50 +44,52 @@ value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
 @blueprint.get("/finding-rules")
 @oversees
 def rules() -> str:
-    """Show what blocks one step."""
+    """Show which findings block one step."""
     return _page({})
 
 
 @blueprint.post("/finding-rules")
 @requires_role(ADMINISTRATOR)
 def save_rules() -> Response | tuple[str, int]:
-    """Change what blocks a step, or every hand-over; only what was chosen anew is written."""
+    """Change which findings block a step, or every submission step. Only changed choices are saved."""
     step = _step(request.values)
     with reading() as read:
         command = _command(read, step, request.form)
-    typed, reason = {Gap(rule.code): rule.demand for rule in command.rules}, command.reason
+    chosen_demands, reason = {Gap(rule.code): rule.demand for rule in command.rules}, command.reason
     if (command.relaxes or reason) and (problem := reason_problem(reason)):
-        return _page(typed, reason=reason, problem=problem), 422
+        return _page(chosen_demands, reason=reason, problem=problem), 422
     try:
         changed = submit_change(command)
     except RuleChanged:
         flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-        return _page(typed, reason=reason), 409
+        return _page(chosen_demands, reason=reason), 409
     saved = _("Saved. It applies to every edition that is submitted from now on.")
     flash(saved if changed else _("Nothing was changed."), "done")
     return redirect(url_for("findings.rules", step="/".join(step)), code=303)
 
 
 def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
-    here = [
+    step_changes = [
         RuleChange(step, str(gap), Demand(before), Demand(after))
         for gap in Gap
         if (after := form.get(f"ask:{gap}", "")) in set(Demand)
         and (before := form.get(f"was:{gap}", "")) in set(Demand)
         and after != before
     ]
-    others = {one: rules_at(read.session, one) for one in HANDING_OVER if one != step and "everywhere" in form}
-    elsewhere = [
+    rules_by_step = {
+        other: rules_at(read.session, other) for other in HANDING_OVER if other != step and "everywhere" in form
+    }
+    other_changes = [
         RuleChange(other, rule.code, present[Gap(rule.code)].demand, rule.demand)
-        for other, present in others.items()
-        for rule in here
+        for other, present in rules_by_step.items()
+        for rule in step_changes
     ]
-    return ChangeBlockingFindings((*here, *elsewhere), form.get("reason", "").strip())
+    return ChangeBlockingFindings((*step_changes, *other_changes), form.get("reason", "").strip())
 
 
 @converts("findings.save_rules")
-def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeBlockingFindings:
-    return _command(read, _step(sent.fields), sent.fields)
+def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeBlockingFindings:
+    return _command(read, _step(stored_form.fields), stored_form.fields)
 
 
 def _step(values: Mapping[str, str]) -> SendingStep:
@@ -97,12 +99,20 @@ def _step(values: Mapping[str, str]) -> SendingStep:
 def _page(typed: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:
     step = _step(request.values)
     with reading() as read:
-        found = rules_at(read.session, step)
+        step_rules = rules_at(read.session, step)
         names = who_did(
-            read.session, [_ACT], {(rule.changed_by, rule.changed_at, rule.request_id) for rule in found.values()}
+            read.session, [_ACT], {(rule.changed_by, rule.changed_at, rule.request_id) for rule in step_rules.values()}
         )
         return render_template(
-            "findings/rules.html", step=step, steps=step_titles(), rules=found, gaps=GAPS, demands=DEMANDS, names=names,
-            typed=typed, reason=reason, problem=problem,
-            trees=[*(one.version for one in shipped_trees().values()), *all_versions(read.session)],
-        )  # fmt: skip
+            "findings/rules.html",
+            step=step,
+            steps=step_titles(),
+            rules=step_rules,
+            gaps=GAPS,
+            demands=DEMANDS,
+            names=names,
+            typed=typed,
+            reason=reason,
+            problem=problem,
+            trees=[*(tree.version for tree in shipped_trees().values()), *all_versions(read.session)],
+        )

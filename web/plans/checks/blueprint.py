@@ -1,4 +1,4 @@
-"""The blueprint that the pages of this room share."""
+"""The blueprint that this package's pages share."""
 
 from __future__ import annotations
 

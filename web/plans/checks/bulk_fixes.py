@@ -53,7 +53,7 @@ _COLUMNS: Final[Mapping[str, LazyString]] = {
     "source": _l("Source of the indicator's data"),
 }
 _CHOICES: Final[Mapping[str, LazyString]] = {
-    **{str(likeness): words for likeness, words in LIKENESSES.items()},
+    **{str(likeness): label for likeness, label in LIKENESSES.items()},
     Action.REMOVE: _l("Remove this value"),
     Action.SWAP: _l("Swap the two values"),
     Action.USE_SUM: _l("Use the sum of the years as the total"),
@@ -82,28 +82,30 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the whole table, or nothing. A row's own value takes precedence over the shared one."""
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
-    own = _entered()
-    shared = own.pop(_SHARED, {})
-    seen = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
-    own = {key: cells for key, cells in own.items() if key in seen}
-    selected = _selected(seen)
-    if not (selected if shared else own):
+    row_values = _entered()
+    shared = row_values.pop(_SHARED, {})
+    seen_versions = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
+    row_values = {key: cells for key, cells in row_values.items() if key in seen_versions}
+    selected = _selected(seen_versions)
+    if not (selected if shared else row_values):
         error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
         return _page(cycle, unit, {}, error), HTTPStatus.UNPROCESSABLE_ENTITY
-    values = own | {key: shared | own.get(key, {}) for key in selected if shared}
+    values = row_values | {key: shared | row_values.get(key, {}) for key in selected if shared}
     if GO_BACK in request.form:
         return _page(
             cycle, unit, {}, _("Not submitted yet. Your input is still below")
         ), HTTPStatus.UNPROCESSABLE_ENTITY
     require_answers(Form().bound, _amount_questions(values))
     try:
-        saved = transact(lambda uow: fix(uow, plan, request.args.get("cause", ""), values, seen=set(seen.values())))
+        saved = transact(
+            lambda uow: fix(uow, plan, request.args.get("cause", ""), values, seen=set(seen_versions.values()))
+        )
     except FindingGone:
         error = _("Somebody has changed some of this in the meantime. Review it again, then save.")
         return _page(cycle, unit, {}, error), HTTPStatus.CONFLICT
     except FixRefused as refused:
         problems = {
-            f"{key if column in own.get(key, ()) else _SHARED}:{column}": problem
+            f"{key if column in row_values.get(key, ()) else _SHARED}:{column}": problem
             for (key, column), problem in refused.problems.items()
         }
         return _page(cycle, unit, problems), HTTPStatus.UNPROCESSABLE_ENTITY
@@ -158,20 +160,24 @@ def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "
         space = workspace(read, cycle, unit)
         rows = rows_to_fix(read.session, space.document, space.content, cause)
         options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
-        address = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
-        part = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MOST_OPTIONS // options)))
+        url = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
+        pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MOST_OPTIONS // options)))
         selected, shared = set(request.form.getlist("row")), _shared_columns(rows)
-        visible = {row.key for row in part.slice(rows)} | entered.keys() | selected
-        inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, one) for one in shared}
-        names = {uid: item.body.called for uid, item in space.content.items.items()} if entered else {}
+        visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
+        inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, column) for column in shared}
+        names = (
+            {uid: content_object.body.called for uid, content_object in space.content.items.items()} if entered else {}
+        )
         return render_template(
             "findings/fix.html",
             space=space,
             cause=cause,
             title=cause_words(rows[0].findings[0]) if rows else _("Content findings"),
-            action=f"{address}&page={part.number}",
-            rows=[(row, [Shown(one, space.content) for one in row.findings]) for row in rows if row.key in visible],
-            part=part,
+            action=f"{url}&page={pagination.number}",
+            rows=[
+                (row, [Shown(finding, space.content) for finding in row.findings]) for row in rows if row.key in visible
+            ],
+            part=pagination,
             shared=shared,
             selected=selected,
             seen=[f"{row.key}:{row.version}" for row in rows if row.cells],

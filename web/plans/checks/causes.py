@@ -12,7 +12,7 @@ from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
 
 def causes_of(findings: Iterable[Finding]) -> list[OfKind[Finding]]:
     """Group findings by cause, most serious first."""
-    return by_cause(sorted(findings, key=by_seriousness), lambda one: one)
+    return by_cause(sorted(findings, key=by_seriousness), lambda finding: finding)
 
 
 def cause_lines(findings: Iterable[Finding]) -> list[str]:

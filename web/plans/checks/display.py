@@ -1,4 +1,4 @@
-"""Findings as pages show them: in words, with their object, whether they block, and who has answered them."""
+"""Prepares findings for display, with their text, their object, whether they block and who answered them."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _ADDED_AT: Final = {
     Gap.ISSUE_WITHOUT_INDICATOR: f"below-{Kind.INDICATOR}",
     Gap.PROJECT_WITHOUT_ACTIVITY: "money-title",
 }
-"""Where on the page of an object the part is added that it lacks."""
+"""The anchor on an object's page at which the missing part is added."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,28 +51,28 @@ class Shown:
     finding: Finding
     content: Content
     blocks: bool = False
-    must_be_mended: bool = False  # setting it aside does not help
-    by: str = ""  # who has answered it
+    must_be_mended: bool = False  # dismissing the finding does not unblock the step
+    by: str = ""  # the name of the person who answered the finding
 
     @property
     def words(self) -> str:
-        """What is wrong."""
+        """The description of the problem."""
         return gap_words(self.finding)
 
     @property
     def name(self) -> str:
-        """What its object is, and is called; or what the plan lacks."""
+        """The kind and name of the finding's object, or the kind of object that the plan lacks."""
         if lacking := OF_THE_PLAN.get(self.finding.code):
             return str(KINDS[lacking])
-        item = self.content.items[self.finding.uid]
-        above = self.content.above(item)
-        if above is not None and not item.body.name.strip():
-            return f"{KINDS[item.body.kind]} ({name_of(above, self.content)})"
-        return f"{KINDS[item.body.kind]}: {name_of(item, self.content)}"
+        content_object = self.content.items[self.finding.uid]
+        parent = self.content.above(content_object)
+        if parent is not None and not content_object.body.name.strip():
+            return f"{KINDS[content_object.body.kind]} ({name_of(parent, self.content)})"
+        return f"{KINDS[content_object.body.kind]}: {name_of(content_object, self.content)}"
 
     @property
     def address(self) -> str:
-        """Where it is mended."""
+        """The URL of the page on which the finding is fixed."""
         if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
             return plan_release_url(self.content)
         if self.finding.code is Gap.LESSONS_UNANSWERED:
@@ -85,13 +85,13 @@ class Shown:
 
     @property
     def answered_at(self) -> str:
-        """Where it is set aside, or told apart."""
+        """The URL at which the finding is dismissed, or possible duplicates are reviewed."""
         place = place_of(self.content.frame.plan)
         return url_for("findings.index", **place, about=self.finding.uid, _anchor=f"finding-{self.finding.key}")
 
     @property
     def verdict(self) -> str:
-        """What its pair was said to be."""
+        """The label of the verdict on a pair of possible duplicates."""
         answer = self.finding.answer
         return str(LIKENESSES[answer.likeness]) if answer is not None and answer.likeness else ""
 
@@ -99,11 +99,11 @@ class Shown:
 def shown(
     read: Reading, content: Content, findings: Sequence[Finding], rules: Mapping[Gap, Rule] | None = None
 ) -> list[Shown]:
-    """Return findings for a page, those that block first, then those that can change the total."""
+    """Return views of findings, with blocking ones first and then those that can change the total."""
     blocked = set(blocking(findings, rules)) if rules else set()
-    people = {one.answer.by for one in findings if one.answer is not None}
+    people = {finding.answer.by for finding in findings if finding.answer is not None}
     names = directory().names_then(read.session, people) if people else None
-    lines = [
+    views = [
         Shown(
             one,
             content,
@@ -115,12 +115,12 @@ def shown(
         )
         for one in findings
     ]
-    return sorted(lines, key=lambda one: () if one.blocks else by_weight(one.finding))
+    return sorted(views, key=lambda view: () if view.blocks else by_weight(view.finding))
 
 
 def counted_twice(content: Content, findings: Sequence[Finding]) -> list[Shown]:
-    """Return the pairs that were called the same project, so that every total has their money twice."""
-    return [Shown(one, content) for one in findings if one.counts_twice]
+    """Return the pairs confirmed as the same project, whose budget every total counts twice."""
+    return [Shown(finding, content) for finding in findings if finding.counts_twice]
 
 
 def of_working_copy(
@@ -128,74 +128,83 @@ def of_working_copy(
 ) -> list[Shown]:
     """Return the findings of a working copy. Consequences of other findings are included only if they block a step.
 
-    Unless `with_projects`, those of sets and projects are left out where they cannot block.
+    Without `with_projects`, findings on projects and project sets are omitted unless they can block.
     """
     rules = rules_on_the_way(read.session, get_document(read.session, content.frame.plan))
-    wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
-    strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
+    project_gaps = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
+    strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
     trees, baselines = trees_of(read.session, content), baseline_findings(read.session, content)
     live = live_findings(read.session, content) + lesson_findings(read.session, content)
-    found = all_findings(content, trees, of_projects=wanted, among=among, strays=strays, baselines=baselines, live=live)
-    return [one for one in shown(read, content, found, rules) if one.blocks or not one.finding.is_consequence]
+    findings = all_findings(
+        content, trees, of_projects=project_gaps, among=among, strays=strays, baselines=baselines, live=live
+    )
+    return [view for view in shown(read, content, findings, rules) if view.blocks or not view.finding.is_consequence]
 
 
 def waiting_in(content: Content, *, with_projects: bool = True, among: Collection[str] | None = None) -> list[Shown]:
-    """Return the findings of a working copy that are open or block; with `among`, at least those of these projects."""
+    """Return a working copy's open or blocking findings. With `among`, other projects may be omitted."""
     with reading_at_hand() as read:
-        found = of_working_copy(read, content, with_projects=with_projects, among=among)
-    return [one for one in found if one.finding.is_open or one.blocks]
+        findings = of_working_copy(read, content, with_projects=with_projects, among=among)
+    return [view for view in findings if view.finding.is_open or view.blocks]
 
 
 @blueprint.app_template_global()
 def findings_at(content: Content, uid: str | None = None, field: str | None = None) -> list[Shown]:
-    """Return what is open in a working copy: all, of an object with its parts, or of one of its fields."""
-    known: dict[Content, list[Shown]] = g.setdefault("findings_of_contents", {})
-    if content not in known:
-        known[content] = waiting_in(content)
+    """Return the open findings of a working copy, of one object with its parts, or of one field."""
+    cached: dict[Content, list[Shown]] = g.setdefault("findings_of_contents", {})
+    if content not in cached:
+        cached[content] = waiting_in(content)
     if uid is None or uid not in content.items:
-        return known[content] if uid is None else []
+        return cached[content] if uid is None else []
     if field is not None:
-        own = (one for one in known[content] if one.finding.uid == uid)
-        return [one for one in own if field in {one.finding.field, one.finding.field.partition(".")[0]}]
-    within = {one.uid for one in content.within(uid)}
-    return [one for one in known[content] if one.finding.uid in within and one.finding.code not in OF_THE_PLAN]
+        object_views = (view for view in cached[content] if view.finding.uid == uid)
+        return [view for view in object_views if field in {view.finding.field, view.finding.field.partition(".")[0]}]
+    within = {part.uid for part in content.within(uid)}
+    return [view for view in cached[content] if view.finding.uid in within and view.finding.code not in OF_THE_PLAN]
 
 
 @blueprint.app_template_global()
 def kinds_among(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
     """Group findings by cause."""
-    return by_cause(lines, lambda one: one.finding)
+    return by_cause(lines, lambda view: view.finding)
 
 
 @blueprint.app_template_global()
 def answer_groups(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
     """Group answered findings by cause, verdict and reason."""
     groups: defaultdict[tuple[str, str, str], list[Shown]] = defaultdict(list)
-    for one in lines:
-        groups[one.finding.cause, one.verdict, one.finding.answer.reason if one.finding.answer else ""].append(one)
+    for view in lines:
+        groups[view.finding.cause, view.verdict, view.finding.answer.reason if view.finding.answer else ""].append(view)
     return [OfKind(group[0].finding, group) for group in groups.values()]
 
 
 @blueprint.app_template_global()
 def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView]:
-    """Return to a plan's unit its open remarks, or those pinned to one item, without promises for later years."""
-    known: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
-    if content not in known:
-        known[content] = defaultdict(list)
+    """Return a plan's open remarks, or those pinned to one object, if the user is in the plan's unit.
+
+    Promises for later years are omitted.
+    """
+    cached: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
+    if content not in cached:
+        cached[content] = defaultdict(list)
         with reading_at_hand() as read:
             if is_own(document := get_document(read.session, content.frame.plan)):
                 kind = kind_of(read.session, document)
                 for remark in observations(read.session, document.unit, kind=kind, only_open=True):
                     if not remark.is_promised_after(to_buddhist_year(content.frame.fiscal_year)):
-                        known[content][remark.about].append(remark)
-    return known[content][uid] if uid else [one for some in known[content].values() for one in some]
+                        cached[content][remark.about].append(remark)
+    return (
+        cached[content][uid]
+        if uid
+        else [open_remark for remarks in cached[content].values() for open_remark in remarks]
+    )
 
 
 def before_signature(read: Reading, document: Document, findings: Sequence[Finding]) -> int | None:
-    """Return to a plan's unit how many findings keep it from being signed; None to everybody else."""
+    """Return how many findings block a plan's signature, or None if the user is not in the plan's unit."""
     return len(blocking(findings, rules_at(read.session, signing_of(document)))) if is_own(document) else None
 
 
 def is_own(document: Document) -> bool:
-    """Tell whether the signed-in person is of the unit that makes a plan."""
+    """Return whether the signed-in person belongs to the unit that writes a plan."""
     return reader_of(current_user.actor.capacity, document) is Reader.OWN

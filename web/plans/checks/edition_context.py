@@ -1,4 +1,4 @@
-"""What each page of an edition knows of it: that it was replaced, and the task in which its reader decides on it."""
+"""Template helpers that find the edition that replaced another, and the user's task to decide on one."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import DocumentState, EditionState
 
-_MOST_TASKS: Final = 200  # of a cycle: one screening for each province and cluster, and its meetings
+_MOST_TASKS: Final = 200  # per cycle: one screening for each province and cluster, plus the meetings
 
 
 @dataclass(frozen=True, slots=True)
 class Replacing:
-    """The edition that was sent on in the place of another."""
+    """The edition that was submitted in place of another."""
 
     number: int
-    address: str  # of the same page of it; empty where it is not for this reader
+    address: str  # the URL of the same page for that edition; empty if the user may not read it
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,38 +38,44 @@ class Deciding:
     """The reader's open task on an edition."""
 
     task: Task
-    pins: bool  # remarks can be pinned in it
+    pins: bool  # whether the task allows pinning remarks
 
 
 @blueprint.app_template_global()
 def replacing(document: Document, edition: Edition) -> Replacing | None:
-    """Return the edition that was sent on last, where that is another than this sealed one."""
+    """Return the last submitted edition if it is not this sealed edition."""
     if edition.state == EditionState.DRAFT:
         return None
     with reading_at_hand() as read:
-        number, key, address = sent_last(read.session, document), document.plan_key, ""
+        number, key, url = sent_last(read.session, document), document.plan_key, ""
         if number is None or number == edition.number:
             return None
         if (file := files_of_content(read.session, {key: number}).get(key)) is not None:
             with suppress(PlanNotFound):
                 readable_file(read, key, file.id)
                 page = request.endpoint if request.method == "GET" else None
-                address = url_for(page or "papers.show", **place_of(key), file_id=file.id)
-        return Replacing(number, address)
+                url = url_for(page or "papers.show", **place_of(key), file_id=file.id)
+        return Replacing(number, url)
 
 
 @blueprint.app_template_global()
 def deciding_on(document: Document, edition: Edition) -> Deciding | None:
-    """Return the reader's open task in which an edition is decided on: of its plan, or of the national review."""
+    """Return the user's open task that decides on an edition, in its plan or in national review."""
     if edition.state == EditionState.DRAFT:
         return None
-    me, key = current_user.person_id, document.plan_key
+    person_id, key = current_user.person_id, document.plan_key
     keys = [key, *([place_of(key)["cycle"]] if document.state == DocumentState.SUBMITTED else [])]
     with reading_at_hand() as read:
-        found = (one for of in keys for one in read.tasks.find(TaskFilter(business_key=of), limit=_MOST_TASKS))
-        offered = (one for one in found if one.is_offered_to(me, current_user.actor.groups))
-        for one in sorted(offered, key=lambda one: one.assignee != me):
-            task = read.tasks.get(one.id)
+        open_tasks = (
+            candidate
+            for business_key in keys
+            for candidate in read.tasks.find(TaskFilter(business_key=business_key), limit=_MOST_TASKS)
+        )
+        offered = (
+            candidate for candidate in open_tasks if candidate.is_offered_to(person_id, current_user.actor.groups)
+        )
+        for candidate in sorted(offered, key=lambda candidate: candidate.assignee != person_id):
+            task = read.tasks.get(candidate.id)
             if editions_before(read.session, task).get(key) == edition.number:
                 return Deciding(task, pins=bool(pinning_body(task)))
     return None

@@ -48,28 +48,32 @@ from workflows.plans.states import FileRole, Sector
 
 
 class Shortfalls(NamedTuple):
-    """Each is empty where nothing fell short."""
+    """The ways in which an edition's handling fell short of the rules. Empty fields mean no shortfall."""
 
     short: Sequence[MeetingNotice]
     unheard: Mapping[int, Sequence[Sector]]
-    waived: Sequence[tuple[SendingView, str]]  # with the posts of its sender
-    unsigned: Sequence[FileRole]  # the papers without which it went on unsigned
-    lacks: Sequence[FileRole]  # those that are missing while the reader is to sign
+    # submissions without required files, each with its sender's positions
+    waived: Sequence[tuple[SendingView, str]]
+    unsigned: Sequence[FileRole]  # the files that were missing when the edition went ahead unsigned
+    lacks: Sequence[FileRole]  # the files that are missing while the user is asked to sign
 
 
 def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deciding | None) -> Shortfalls:
-    """Return them of an edition that the signed-in person reads."""
+    """Return the shortfalls of an edition that the signed-in person may read."""
     session = read.session
     rounds = consultations_of(session, document)
     waived = as_read(read, document, sent_without(sendings_of(session, document), number))
     is_unsigned = went_unsigned(decisions_of(session, document), number)
     signs = deciding is not None and deciding.task.element_id == SIGNING
     editions = editions_of(session, document) if is_unsigned or signs else ()
-    missing = next((one.missing for one in editions if one.number == number), ())
+    missing = next((edition.missing for edition in editions if edition.number == number), ())
     return Shortfalls(
-        short_notices(rounds, number), unheard_sectors(rounds, number), [(one, sent_as(read, one)) for one in waived],
-        unsigned=missing if is_unsigned else (), lacks=missing if signs else (),
-    )  # fmt: skip
+        short_notices(rounds, number),
+        unheard_sectors(rounds, number),
+        [(submission, sent_as(read, submission)) for submission in waived],
+        unsigned=missing if is_unsigned else (),
+        lacks=missing if signs else (),
+    )
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")
@@ -80,39 +84,56 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            written = bytes_of(read.session, file)
+            content_bytes = bytes_of(read.session, file)
         except SealBroken:
             return damaged(file)
-        content, findings = examined(read.session, file, written)
+        content, findings = examined(read.session, file, content_bytes)
         earlier = Sides(read, document, edition, file).earlier()
         money = dict.fromkeys(content.frame.years, 0) | content.money()
-        compared = side_by_side(earlier.written, written, known=content) if earlier else None
+        compared = side_by_side(earlier.written, content_bytes, known=content) if earlier else None
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
         blocked = set(blocking(findings, rules_at(read.session, signing_of(document))) if is_own(document) else ())
-        waiting = [one for one in findings if one.is_open and one.bears_on_decision and one not in blocked]
+        waiting = [
+            finding for finding in findings if finding.is_open and finding.bears_on_decision and finding not in blocked
+        ]
         remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own(document) else []
-        indicators = [one.body for one in content.every(Indicator) if is_of_the_plan(content, one)]
-        targeted = [one for one in indicators if any(year.target is not None for year in one.values)]
+        indicators = [indicator.body for indicator in content.every(Indicator) if is_of_the_plan(content, indicator)]
+        targeted = [indicator for indicator in indicators if any(year.target is not None for year in indicator.values)]
         page = render_template(
-            "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
-            whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
-            projects=len(content.every(Project)), satang=sum(money.values()), kinds=KINDS,
-            by_year=sorted(money.items()), by_issue=money_by_issues(content, only_typed), targets=content.every(Target),
+            "findings/summary.html",
+            document=document,
+            edition=edition,
+            file=file,
+            most=MOST,
+            earlier=earlier,
+            whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id),
+            name_of=name_of,
+            projects=len(content.every(Project)),
+            satang=sum(money.values()),
+            kinds=KINDS,
+            by_year=sorted(money.items()),
+            by_issue=money_by_issues(content, only_typed),
+            targets=content.every(Target),
             all_changes=url_for("findings.compare", cycle=cycle, unit=unit, file_id=file_id),
-            changes=changes, by_source=money_by_source(content), old_books=old_books(read.session, file),
+            changes=changes,
+            by_source=money_by_source(content),
+            old_books=old_books(read.session, file),
             blocks=len(causes_of(blocked)) if is_own(document) else None,
             untouched=left_untouched(document, edition.number),
             skipped=skipped_decision(read, signature.id) if signature else "",
-            deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
+            deciding=deciding,
+            unread=unread_amounts(content),
+            twice=counted_twice(content, findings),
             proposed=None if replacing(document, edition) else proposed_of(read, document, edition),
             returns=returns_before(read, document, edition.number),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
-            indicators=targeted, untargeted=len(indicators) - len(targeted),
+            indicators=targeted,
+            untargeted=len(indicators) - len(targeted),
             waiting=[*causes_of(blocked), *causes_of(waiting)],
-            aside=shown(read, content, [one for one in findings if not one.is_open]),
+            aside=shown(read, content, [finding for finding in findings if not finding.is_open]),
             remarks=remarks,
-        )  # fmt: skip
+        )
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
     return make_response(page)

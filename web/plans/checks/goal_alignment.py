@@ -1,4 +1,7 @@
-"""The chain of each issue, from needs to projects and up to region and nation; here objects are linked to nodes."""
+"""The page that links content objects to regional and national goals.
+
+It also shows each issue's chain, from needs to projects.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,7 @@ _LONGEST_SEARCH = 200
 
 @dataclass(frozen=True, slots=True)
 class Chain:
-    """An object that serves something above the plan; of an issue, how many stand at each link below it."""
+    """An object that can be aligned with higher goals. For an issue, `links` counts its related objects by kind."""
 
     item: Item[Body]
     name: str
@@ -38,43 +41,45 @@ class Chain:
 @blueprint.get("/plans/<cycle>/<unit>/findings/above")
 @signed_in
 def above(cycle: str, unit: str) -> tuple[str, int]:
-    """Show the chains; with `uid` that of one object, and the nodes that can be chosen for it."""
+    """Show all chains or, with `uid`, one object's chain and the goals that it can be linked to."""
     return _page(cycle, unit)
 
 
 def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[str, int]:
-    words = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+    search_text = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
     with reading() as read:
         space = workspace(read, cycle, unit)
-        content, one = space.content, space.content.items.get(request.args.get("uid", ""))
+        content, selected = space.content, space.content.items.get(request.args.get("uid", ""))
         trees = trees_of(read.session, content)
         served = defaultdict(list)
-        for item in [one] if one else content.items.values():
-            for its in item.body.alignments:
-                node = trees.nodes.get((its.tree, its.node))
-                if node and not node.is_reused(its.name):
-                    served[its.tree, its.node].append(name_of(item, content))
-        versions = sorted(trees.versions.values(), key=lambda its: its.code in trees.of_level(national=True))
-        offered = [(version, choices(read.session, version, words)) for version in versions]
-        form = refused or AlignmentForm(content, one.uid if one else "")
+        for content_object in [selected] if selected else content.items.values():
+            for alignment in content_object.body.alignments:
+                node = trees.nodes.get((alignment.tree, alignment.node))
+                if node and not node.is_reused(alignment.name):
+                    served[alignment.tree, alignment.node].append(name_of(content_object, content))
+        versions = sorted(trees.versions.values(), key=lambda tree: tree.code in trees.of_level(national=True))
+        offered = [(version, choices(read.session, version, search_text)) for version in versions]
+        form = refused or AlignmentForm(content, selected.uid if selected else "")
         return form.render(
             "findings/above.html",
             space=space,
-            one=one,
+            one=selected,
             trees=trees,
             served=served,
             offered=offered,
-            words=words,
-            chains=_chains(content, [one] if one else [*content.every(Issue), *content.every(ProjectSet)]),
+            words=search_text,
+            chains=_chains(content, [selected] if selected else [*content.every(Issue), *content.every(ProjectSet)]),
             most=MOST_FOUND,
-            suggested=suggested_nodes(read.session, content, one, versions) if one and not words else [],
+            suggested=suggested_nodes(read.session, content, selected, versions)
+            if selected and not search_text
+            else [],
         )
 
 
 @blueprint.post("/plans/<cycle>/<unit>/findings/above")
 @signed_in
 def align(cycle: str, unit: str) -> Response | tuple[str, int]:
-    """Link an object to some nodes, or take a link away."""
+    """Link an object to goals, or remove a link."""
     with reading() as read:
         plan_to_write(read, cycle, unit)
         form = AlignmentForm(workspace(read, cycle, unit).content, request.args.get("uid", ""))
@@ -85,18 +90,25 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
 
 
 def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
-    serving = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
-    return [Chain(item, name_of(item, content), _links(content, item, serving)) for item in items]
+    project_counts = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
+    return [
+        Chain(content_object, name_of(content_object, content), _links(content, content_object, project_counts))
+        for content_object in items
+    ]
 
 
-def _links(content: Content, issue: Item[Body], serving: Counter[str]) -> list[tuple[str, int]]:
+def _links(content: Content, issue: Item[Body], project_counts: Counter[str]) -> list[tuple[str, int]]:
     if not isinstance(issue.body, Issue):
         return []
-    within, own = content.within(issue.uid), {link.uid for link in issue.body.links}
-    needs = [one for one in content.every(Need) if one.uid in own or issue.uid in {its.uid for its in one.body.links}]
+    within, linked_uids = content.within(issue.uid), {link.uid for link in issue.body.links}
+    needs = [
+        need
+        for need in content.every(Need)
+        if need.uid in linked_uids or issue.uid in {link.uid for link in need.body.links}
+    ]
     return [
         (_("Problem or need"), len(needs)),
         (_("Development guideline"), len(content.parts(issue.uid, Guideline))),
-        (_("Indicator"), sum(isinstance(one.body, Indicator) for one in within)),
-        (_("Project"), serving[issue.uid]),
+        (_("Indicator"), sum(isinstance(part.body, Indicator) for part in within)),
+        (_("Project"), project_counts[issue.uid]),
     ]

@@ -1,4 +1,4 @@
-"""The typed names of a working copy on one page, where its writers match each for all projects at once."""
+"""The page that matches each free-text name in a working copy, for all projects at once."""
 
 from __future__ import annotations
 
@@ -22,31 +22,39 @@ from workflows.plans.content.objects.unmatched_names import best_guess, typed_na
 @blueprint.get("/plans/<cycle>/<unit>/names")
 @signed_in
 def names(cycle: str, unit: str) -> str:
-    """List each name once, with what it may mean."""
+    """List each unmatched name once, with its possible matches."""
     with reading() as read:
         space = workspace(read, cycle, unit)
-        only = request.args.get("field") or None
-        found = [one for one in typed_names(space.content) if only in {None, one.field}]
-        part = offset_page("page", len(found))
-        lines = part.slice(found)
+        field_filter = request.args.get("field") or None
+        unmatched = [
+            typed_name for typed_name in typed_names(space.content) if field_filter in {None, typed_name.field}
+        ]
+        pagination = offset_page("page", len(unmatched))
+        page_names = pagination.slice(unmatched)
         meanings = {
-            name: name_resolution.meanings(read.session, space.content, name) for name in {one.field for one in lines}
+            name: name_resolution.meanings(read.session, space.content, name)
+            for name in {typed_name.field for typed_name in page_names}
         }
         return render_template(
             "findings/names.html",
             space=space,
-            part=part,
-            only=only,
+            part=pagination,
+            only=field_filter,
             missing=missing_offices(read.session, space.content),
             additions={
-                one.key: choice for one in lines if (choice := name_resolution.default_addition(space.content, one))
+                typed_name.key: choice
+                for typed_name in page_names
+                if (choice := name_resolution.default_addition(space.content, typed_name))
             },
-            groups={one.field: [its for its in lines if its.field == one.field] for one in lines},
+            groups={
+                typed_name.field: [other for other in page_names if other.field == typed_name.field]
+                for typed_name in page_names
+            },
             meanings=meanings,
             makings={name: name_resolution.makings(space.content, name) for name in meanings},
-            same=name_resolution.same_names(read.session, space.content, lines),
-            guesses={one.key: best_guess(one, meanings[one.field]) for one in lines},
-            without_issue=without_issue(found),
+            same=name_resolution.same_names(read.session, space.content, page_names),
+            guesses={typed_name.key: best_guess(typed_name, meanings[typed_name.field]) for typed_name in page_names},
+            without_issue=without_issue(unmatched),
             title_of=field_title,
         )
 
@@ -54,7 +62,7 @@ def names(cycle: str, unit: str) -> str:
 @blueprint.post("/plans/<cycle>/<unit>/names")
 @signed_in
 def match_names(cycle: str, unit: str) -> Response | str:
-    """Match or make what was chosen."""
+    """Match each name to the chosen object, or create a new object for it."""
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
     chosen = request.form.to_dict()
@@ -65,12 +73,12 @@ def match_names(cycle: str, unit: str) -> Response | str:
         question = NumberQuestion(workspace(read, cycle, unit), chosen)
         if question.is_open:
             return question.render()
-    done, gone = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))
-    if done:
-        flash(_("Names matched throughout the plan: %(count)s", count=done), "done")
-    if gone:
+    matched_count, stale = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))
+    if matched_count:
+        flash(_("Names matched throughout the plan: %(count)s", count=matched_count), "done")
+    if stale:
         flash(_("Some of what you chose no longer exists. Choose again for the names that are left."), "due")
-    elif not done:
+    elif not matched_count:
         flash(_("Nothing has been changed."), "due")
-    following = "findings.index" if request.args.get("field") else "findings.names"
-    return redirect(url_for(following, cycle=cycle, unit=unit), code=303)
+    next_endpoint = "findings.index" if request.args.get("field") else "findings.names"
+    return redirect(url_for(next_endpoint, cycle=cycle, unit=unit), code=303)

@@ -57,7 +57,7 @@ _ASKED: Final = ("plan", *ASKED, "page")
 
 @dataclass(frozen=True, slots=True)
 class Reviewed:
-    """The edition with content that a body has before it."""
+    """The edition that a body is reviewing, with its content file."""
 
     document: Document
     edition: int
@@ -66,7 +66,7 @@ class Reviewed:
 
 
 def pinning_body(task: Task) -> str:
-    """Return the national body that decides in an open task which is the signed-in person's to do; else nothing."""
+    """Return the national body that decides in an open task offered to the user, or "" otherwise."""
     body = deciding_body(task)
     return body if body in NATIONAL and task.is_offered_to(current_user.person_id, current_user.actor.groups) else ""
 
@@ -74,41 +74,48 @@ def pinning_body(task: Task) -> str:
 @blueprint.get("/pins/<task_id>")
 @signed_in
 def pins(task_id: str) -> Response:
-    """Show the objects with their findings, and what is pinned to each."""
+    """Show the objects with their findings and pinned remarks."""
     return _page(task_id)
 
 
 @blueprint.post("/pins/<task_id>")
 @signed_in
 def pin(task_id: str) -> Response:
-    """Pin a remark to an object, or take one off."""
+    """Pin a remark to an object, or remove one."""
     uid, text = request.form.get("uid", ""), with_plain_lines(clean_text(request.form.get("text", ""))).strip()
     removes = request.form.get("remove")
     if removes is None and not 0 < len(text) <= LONGEST:
         problem = told_too_long(len(text), LONGEST) if text else _("Write the observation.")
         return _page(task_id, refused=uid, text=text, problem=problem)
 
-    def act(uow: UnitOfWork) -> None:
+    def save(uow: UnitOfWork) -> None:
         _reviewed(uow, visible_task(uow, current_user, task_id))
         if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
             raise NotAuthorized
         task = claim_for_work(uow, task_id)
-        its = _reviewed(uow, task)
+        reviewed = _reviewed(uow, task)
         if removes is not None:
-            for one in pending(uow.session, its.document, its.edition, its.body):
-                if str(one.id) == removes:
-                    uow.session.delete(one)
+            for pending_pin in pending(uow.session, reviewed.document, reviewed.edition, reviewed.body):
+                if str(pending_pin.id) == removes:
+                    uow.session.delete(pending_pin)
             return
-        if (item := from_file(bytes_of(uow.session, its.file)).items.get(uid)) is None:
-            raise PlanNotFound(f"Expected an object of edition {its.edition}, but {uid!r} is none.")
-        made = Pin(
-            document_id=its.document.id, edition=its.edition, body=its.body, task_id=task.id, uid=uid,
-            name=shortened(name_of(item), _LONGEST_NAME), text=with_closed_marks(text), actor=uow.actor.id,
-            capacity=uow.actor.capacity, at=uow.now,
-        )  # fmt: skip
-        add_pin(uow.session, its.document, made)
+        if (content_object := from_file(bytes_of(uow.session, reviewed.file)).items.get(uid)) is None:
+            raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is none.")
+        new_pin = Pin(
+            document_id=reviewed.document.id,
+            edition=reviewed.edition,
+            body=reviewed.body,
+            task_id=task.id,
+            uid=uid,
+            name=shortened(name_of(content_object), _LONGEST_NAME),
+            text=with_closed_marks(text),
+            actor=uow.actor.id,
+            capacity=uow.actor.capacity,
+            at=uow.now,
+        )
+        add_pin(uow.session, reviewed.document, new_pin)
 
-    transact(act)
+    transact(save)
     flash(
         _("The remark is pinned. It goes to the unit with your decision.")
         if removes is None
@@ -128,55 +135,75 @@ def _reviewed(read: Reading, task: Task) -> Reviewed:
     return Reviewed(readable_file(read, key, file.id)[0], editions[key], file, body)
 
 
-def _address(task_id: str, **more: Any) -> str:
-    return url_for("findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _ASKED} | more)
+def _address(task_id: str, **extra: Any) -> str:
+    return url_for("findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _ASKED} | extra)
 
 
 def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "") -> Response:
-    asked = {name: clean_text(request.args.get(name, ""))[:_LONGEST_NAME] for name in ASKED}
+    filters = {name: clean_text(request.args.get(name, ""))[:_LONGEST_NAME] for name in ASKED}
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        its = _reviewed(read, task)
+        reviewed = _reviewed(read, task)
         try:
-            content, findings = examined(read.session, its.file)
+            content, findings = examined(read.session, reviewed.file)
         except SealBroken:
-            return damaged(its.file)
-        found, pinned = defaultdict(list), defaultdict(list)
-        for one in pending(read.session, its.document, its.edition, its.body):
-            pinned[one.uid].append(one)
-        earlier = remarks_until(its.document, its.edition)
+            return damaged(reviewed.file)
+        findings_by_uid, pinned = defaultdict(list), defaultdict(list)
+        for pending_pin in pending(read.session, reviewed.document, reviewed.edition, reviewed.body):
+            pinned[pending_pin.uid].append(pending_pin)
+        earlier = remarks_until(reviewed.document, reviewed.edition)
         folded = namesakes(content, but={*pinned, *earlier, refused})
-        items = sifted(content, asked, without={one.uid for one in folded.values()})
-        part = offset_page("page", len(items))
-        items = part.slice(items)
-        for line in shown(read, content, [one for one in findings if one.bears_on_decision or one.answer]):
-            found[line.finding.uid].append(line)
+        objects = sifted(content, filters, without={activity.uid for activity in folded.values()})
+        pagination = offset_page("page", len(objects))
+        objects = pagination.slice(objects)
+        for view in shown(
+            read, content, [finding for finding in findings if finding.bears_on_decision or finding.answer]
+        ):
+            findings_by_uid[view.finding.uid].append(view)
         page = render_template(
-            "findings/pins.html", task=task, its=its, objects=[told(content, one) for one in items], part=part,
-            found=found, pinned=pinned, count=sum(map(len, pinned.values())), kinds=KINDS, asked=asked,
-            folded={one.uid: told(content, folded[one.uid]) for one in items if one.uid in folded}, earlier=earlier,
-            districts=districts_in(content), gone=[uid for uid in earlier if uid not in content.items],
-            unreadable=[asked[name] for name, satang in limits_of(asked).items() if satang is None],
-            is_mine=can_work_on(read, task, current_user.actor), refused=refused, text=text, problem=problem,
-            longest=LONGEST, action=_address(task_id),
-        )  # fmt: skip
-    write_down(its.file, ReadingWay.SHOWN, goes_on=True)
+            "findings/pins.html",
+            task=task,
+            its=reviewed,
+            objects=[told(content, content_object) for content_object in objects],
+            part=pagination,
+            found=findings_by_uid,
+            pinned=pinned,
+            count=sum(map(len, pinned.values())),
+            kinds=KINDS,
+            asked=filters,
+            folded={
+                content_object.uid: told(content, folded[content_object.uid])
+                for content_object in objects
+                if content_object.uid in folded
+            },
+            earlier=earlier,
+            districts=districts_in(content),
+            gone=[uid for uid in earlier if uid not in content.items],
+            unreadable=[filters[name] for name, satang in limits_of(filters).items() if satang is None],
+            is_mine=can_work_on(read, task, current_user.actor),
+            refused=refused,
+            text=text,
+            problem=problem,
+            longest=LONGEST,
+            action=_address(task_id),
+        )
+    write_down(reviewed.file, ReadingWay.SHOWN, goes_on=True)
     return make_response(page, 422 if problem else 200)
 
 
 def limits_of(asked: Mapping[str, str]) -> dict[str, int | None]:
-    """Return the satang of the limits that were typed; None of one that is no amount."""
+    """Return the entered budget limits in satang, with None for text that is not an amount."""
     return {name: read_money(asked[name]) for name in ("least", "most") if not says_nothing(asked[name])}
 
 
 def districts_in(content: Content) -> list[tuple[str, str]]:
-    """Return code and name of the districts in which its projects are."""
-    codes = {code for one in content.every(Project) for code in _districts(content, one)}
-    return sorted(((code, full_name(code)) for code in codes), key=lambda one: one[1])
+    """Return the codes and names of the districts in which the plan's projects are located."""
+    codes = {code for project in content.every(Project) for code in _districts(content, project)}
+    return sorted(((code, full_name(code)) for code in codes), key=lambda district: district[1])
 
 
 def namesakes(content: Content, but: Collection[str]) -> dict[str, Item[Activity]]:
-    """Return by project its only activity, where that has no name of its own: the two are one entry."""
+    """Map projects to their only activity if it has no name of its own, so both are shown as one entry."""
     return {
         project.uid: parts[0]
         for project in content.every(Project)
@@ -187,28 +214,35 @@ def namesakes(content: Content, but: Collection[str]) -> dict[str, Item[Activity
 
 
 def sifted(content: Content, asked: Mapping[str, str], without: Collection[str]) -> list[Item[Body]]:
-    """Return the objects that fit; a district or an amount asks for projects, unless another kind is chosen."""
+    """Return the objects that match the filters. A district or amount implies projects, unless a kind is chosen."""
     if asked["about"] in content.items:
-        return [one for one in content.within(asked["about"]) if one.uid not in without]
-    words, (least, most) = canonical(asked["q"]).lower().split(), map(limits_of(asked).get, ("least", "most"))
-    by_money = least is not None or most is not None
+        return [candidate for candidate in content.within(asked["about"]) if candidate.uid not in without]
+    search_words, (minimum, maximum) = (
+        canonical(asked["q"]).lower().split(),
+        map(limits_of(asked).get, ("least", "most")),
+    )
+    by_money = minimum is not None or maximum is not None
     kind = asked["kind"] or (Project.kind if asked["area"] or by_money else "")
 
-    def fits(one: Item[Body]) -> bool:
-        if not all(word in canonical(one.body.called).lower() for word in words):
+    def fits(candidate: Item[Body]) -> bool:
+        if not all(word in canonical(candidate.body.called).lower() for word in search_words):
             return False
-        if asked["area"] and asked["area"] not in _districts(content, one):
+        if asked["area"] and asked["area"] not in _districts(content, candidate):
             return False
         if not by_money:
             return True
-        satang = asked_for(content, one.uid)
-        return satang is not None and (least or 0) <= satang and (most is None or satang <= most)
+        satang = asked_for(content, candidate.uid)
+        return satang is not None and (minimum or 0) <= satang and (maximum is None or satang <= maximum)
 
-    of_kind = (one for one in content.items.values() if (one.body.kind == kind if kind else one.uid not in without))
+    of_kind = (
+        candidate
+        for candidate in content.items.values()
+        if (candidate.body.kind == kind if kind else candidate.uid not in without)
+    )
     return list(filter(fits, of_kind))
 
 
-def _districts(content: Content, item: Item[Body]) -> set[str]:
-    bodies = (one.body for one in content.around(item))
+def _districts(content: Content, content_object: Item[Body]) -> set[str]:
+    bodies = (candidate.body for candidate in content.around(content_object))
     areas = (place.area or "" for body in bodies if isinstance(body, Project | Activity) for place in body.places)
     return {area[:DISTRICT] for area in areas if area.isdecimal() and len(area) >= DISTRICT}

@@ -1,7 +1,7 @@
 """Shows findings and pinned remarks on the page of a task.
 
-Blocking findings appear before the task's button, and whoever decides sees the findings that were set aside. The form
-asks once for confirmation if a consent passes over pinned remarks, or if an answer to a remark has changed nothing.
+Blocking findings appear above the task's button, and reviewers see the dismissed findings. The form asks once for
+confirmation if an approval ignores pinned remarks, or if an answer to a remark changed nothing.
 """
 
 from __future__ import annotations
@@ -85,25 +85,26 @@ _PLAIN: Final = (Outcome.APPROVE, Outcome.AGREE, Outcome.AGREE_IN_PRINCIPLE, Out
 
 @dataclass(frozen=True, slots=True)
 class InTheWay:
-    """What keeps an edition back at the step of a task."""
+    """The findings and other problems that block an edition at a task's step, or that deserve a warning."""
 
+    # the findings that block this step
     lines: Sequence[Shown] = ()
-    later: int = 0  # further ones that the signature will ask for
-    twice: Sequence[Shown] = ()  # pairs that were called the same
-    warnings: int = 0  # other open ones that go along
-    lacks: Sequence[str] = ()  # those of them that are about the whole plan
-    on_total: int = 0  # those of them that can change the total
-    doubles: int = 0  # and of these, pairs of projects
-    clerical: Sequence[str] = ()  # one line for each cause that is not put before the signer
+    later: int = 0  # further findings that will block the signature
+    twice: Sequence[Shown] = ()  # pairs of projects confirmed as duplicates
+    warnings: int = 0  # open findings that do not block
+    lacks: Sequence[str] = ()  # the warnings about the whole plan
+    on_total: int = 0  # the warnings that can change the total
+    doubles: int = 0  # the warnings about possible duplicate projects
+    clerical: Sequence[str] = ()  # one line for each cause that is not shown to the signer
     projects: int = 0
     satang: int = 0
-    unread: int = 0  # amounts that it leaves out
+    unread: int = 0  # unreadable amounts, which `satang` omits
     unseen: int = 0  # parts of a draft that nobody has looked at
     is_sealed: bool = False
     is_broken: bool = False
-    address: str = ""  # of all findings
+    address: str = ""  # the URL of the list of findings
     old_books: Sequence[str] = ()
-    comments: int = 0  # open ones
+    comments: int = 0  # the number of open comments
     comments_block: bool = False
     comments_address: str = ""
 
@@ -118,7 +119,7 @@ class _DecidedContent(NamedTuple):
 
 
 def install_panels(panels: Panels) -> None:
-    """Offer to the task page what this room knows of a task."""
+    """Register this package's panels and form questions with the task page."""
     panels.contribute(content_slots, order=2, details=["proof", "remarks"])
     panels.contribute(content_links, order=2, details=["comparison", "documents"])
     for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
@@ -129,7 +130,7 @@ def install_panels(panels: Panels) -> None:
 
 @blueprint.app_template_global()
 def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
-    """Return what blocks the edition that a task sends on or signs; None where it has no content."""
+    """Return the obstacles for the edition that a task submits or signs, or None if it has no content."""
     step = SendingStep(task.process_id, task.element_id)
     if number is None or step not in STEPS or not task.business_key:
         return None
@@ -147,24 +148,26 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             content, findings = _examined(read.session, file)
         except SealBroken:
             alarm(file)
-            return InTheWay(is_broken=step.element_id != SIGNING)  # who signs has read it above
+            return InTheWay(is_broken=step.element_id != SIGNING)  # The signer sees this in the panel above.
         rules = rules_at(read.session, step)
-        now = blocking(findings, rules)
-        blocked = set(now)
-        warning = [one for one in _to_weigh(findings) if one not in blocked]
+        blockers = blocking(findings, rules)
+        blocked = set(blockers)
+        warnings = [finding for finding in _to_weigh(findings) if finding not in blocked]
         is_sealed = edition.state != EditionState.DRAFT
         return InTheWay(
-            lines=shown(read, content, now, rules),
+            lines=shown(read, content, blockers, rules),
             later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
             twice=counted_twice(content, findings),
-            warnings=len(warning),
-            lacks=[gap_words(one) for one in warning if one.code in OF_THE_PLAN],
-            on_total=sum(one.bears_on_total for one in warning),
-            doubles=sum(one.other is not None for one in warning),
+            warnings=len(warnings),
+            lacks=[gap_words(finding) for finding in warnings if finding.code in OF_THE_PLAN],
+            on_total=sum(finding.bears_on_total for finding in warnings),
+            doubles=sum(finding.other is not None for finding in warnings),
             clerical=cause_lines(
-                one for one in findings if one.is_reported and not one.bears_on_decision and one not in blocked
+                finding
+                for finding in findings
+                if finding.is_reported and not finding.bears_on_decision and finding not in blocked
             )
-            + cause_lines(finding for finding in warning if not concerns_signer(finding)),
+            + cause_lines(finding for finding in warnings if not concerns_signer(finding)),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
             unread=unread_amounts(content),
@@ -179,7 +182,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
 
 
 def content_slots(read: Reading, task: Task) -> Contribution | None:
-    """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
+    """Return the panel above a decision form, with one plan's findings or with links to several plans."""
     contents, body = _decided_contents(read, task), pinning_body(task)
     if not contents:
         return None
@@ -206,7 +209,7 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def content_links(read: Reading, task: Task) -> Contribution | None:
-    """The links to the content on which a task decides, and its comparison with an earlier edition."""
+    """Return the panel that links to a task's content and compares it with an earlier edition."""
     seen_before = cache(partial(contents_seen_before, read, task))
     plans = [
         {
@@ -234,19 +237,21 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     if len(files) > 1:  # Whether a file may be read depends on these two, which an agenda reads for all plans at once.
         ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
         seen_plans(read.session, sight(), files)
-    found = []
+    contents = []
     for key, file in files.items():
         with suppress(PlanNotFound):
             document, _file = readable_file(read, key, file.id)
-            found.append(_DecidedContent(document, file, editions[key], is_only=len(editions) == 1))
-    return found
+            contents.append(_DecidedContent(document, file, editions[key], is_only=len(editions) == 1))
+    return contents
 
 
 _examined = once_per_reading(examined)
 
 
 def _to_weigh(findings: Sequence[Finding]) -> list[Finding]:
-    return [one for one in findings if one.answer is None and one.is_reported and one.bears_on_decision]
+    return [
+        finding for finding in findings if finding.answer is None and finding.is_reported and finding.bears_on_decision
+    ]
 
 
 def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
@@ -256,7 +261,7 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         alarm(file)
         return {"is_broken": True}
     to_weigh = _to_weigh(findings) if (task.process_id, task.element_id) != OPINING else []
-    aside = [one for one in findings if not one.is_open]
+    dismissed = [finding for finding in findings if not finding.is_open]
     is_signature = task.element_id in {INVITING, SIGNING}
     for_planner = [finding for finding in to_weigh if is_signature and not concerns_signer(finding)]
     to_weigh = [finding for finding in to_weigh if not is_signature or concerns_signer(finding)]
@@ -264,14 +269,17 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         "overview": overview_of(content) if is_signature and not document.is_action_plan else None,
         "for_planner": cause_lines(for_planner),
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
-        "part_year": [item.body for item in part_year_indicators(read.session, content) if not document.is_action_plan],
+        "part_year": [
+            indicator.body for indicator in part_year_indicators(read.session, content) if not document.is_action_plan
+        ],
         "untouched": lambda: len(left_untouched(document, number)),
-        "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),
-        "causes": cause_lines(one for one in to_weigh if not one.bears_on_total),
+        "on_total": cause_lines(finding for finding in to_weigh if finding.bears_on_total),
+        "causes": cause_lines(finding for finding in to_weigh if not finding.bears_on_total),
         "is_signed_here": task.element_id == SIGNING,
         "blocks": partial(before_signature, read, document, findings),
-        "aside": shown(read, content, aside),
-        "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
+        "aside": shown(read, content, dismissed),
+        # Signers see these by the button.
+        "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),
         "sha256": file.sha256,
     }
 
@@ -282,23 +290,23 @@ def _seen_in(seen_before: Callable[[], Mapping[str, int]], document: Document) -
 
 def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
     """Return the key of the comparison with what the user opened last, if that was another content."""
-    look = Sides(read, document, read.session.get_one(Edition, file.edition_id), file).look
-    return SEEN if look is not None and look.sha256 != file.sha256 else ""
+    last_access = Sides(read, document, read.session.get_one(Edition, file.edition_id), file).look
+    return SEEN if last_access is not None and last_access.sha256 != file.sha256 else ""
 
 
 def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
-    """Return the one comparison: with the edition that the body has seen, or else with last year's plan."""
+    """Compare an edition with the one that the body saw before, or else with the last announced plan."""
     edition = read.session.get_one(Edition, file.edition_id)
     sides, seen = Sides(read, document, edition, file), contents_seen_before(read, task).get(document.plan_key)
-    found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
+    context: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
     if seen is not None:
-        found |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
-    elif (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
-        found |= {
-            "last": last,
-            "changes": differences(read, document, compared_once(last.written, own.file), file.id, ()),
+        context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
+    elif (last_plan := sides.of(announced_last(read.session, document))) and (current := readable_bytes(read, edition)):
+        context |= {
+            "last": last_plan,
+            "changes": differences(read, document, compared_once(last_plan.written, current.file), file.id, ()),
         }
-    return found
+    return context
 
 
 def _is_broken(read: Reading, file: PlanFile) -> bool:
@@ -316,33 +324,35 @@ def _seal(file: PlanFile, *, is_broken: bool) -> dict[str, object]:
 
 
 def about_pins(read: Reading, task: Task) -> dict[str, object]:
-    """Return the plans to which something is pinned in a task, and what a plain consent to them is asked."""
+    """Return the plans with remarks pinned in a task, and the confirmations for approving them anyway."""
     plans = pinned_in(read.session, task.id)
     if not plans:
         return {}
-    say = _(
+    warning = _(
         "Remarks are pinned to this plan. With this outcome the plan continues as it is, and the unit answers them "
         "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
     )
     if task.variables.get("arrival"):
-        asked = [question("outcome", say, outcome=one.value) for one in _PLAIN]
+        questions = [question("outcome", warning, outcome=outcome.value) for outcome in _PLAIN]
     else:
-        asked = [question(DECISION, say, plan_key=key, decision=one.value) for key in plans for one in _PLAIN]
-    return {PINNED: plans, QUESTIONS: asked}
+        questions = [
+            question(DECISION, warning, plan_key=key, decision=outcome.value) for key in plans for outcome in _PLAIN
+        ]
+    return {PINNED: plans, QUESTIONS: questions}
 
 
 def about_answers(read: Reading, task: Task) -> dict[str, object]:
-    """Return what is asked of a writer who calls a remark answered while its object is as it was."""
+    """Return the confirmations for marking a remark as answered although its object is unchanged."""
     key = task.business_key or ""
     plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
-    say = _(
+    warning = _(
         "The part this remark refers to is unchanged, and reviewers will see that. Change it first, or explain why "
         "not in your answer."
     )
-    asked = [
-        question("how", say, how=RemarkStanding.ANSWERED.value, id=str(remark.id))
+    questions = [
+        question("how", warning, how=RemarkStanding.ANSWERED.value, id=str(remark.id))
         for plan in plans
         for remark in plan.that_are(RemarkStanding.OPEN)
         if is_untouched(remark, key)
     ]
-    return {QUESTIONS: asked} if asked else {}
+    return {QUESTIONS: questions} if questions else {}

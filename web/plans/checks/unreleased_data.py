@@ -1,4 +1,4 @@
-"""Leads from a finding about unreleased data to the form that releases all that the plan needs."""
+"""Links a finding about unreleased data to the form that releases all the data that the plan needs."""
 
 from __future__ import annotations
 
@@ -21,10 +21,12 @@ NEEDS_RELEASE: Final = frozenset({Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND})
 @blueprint.app_template_global()
 def plan_release_url(content: Content) -> str:
     """Return the URL of the release form for a plan's measures."""
-    known: dict[Content, str] = g.setdefault("release_urls", {})
-    if content not in known:
-        ids = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
+    cached_urls: dict[Content, str] = g.setdefault("release_urls", {})
+    if content not in cached_urls:
+        ids = {measure_of(block.live) for section in content.every(Section) for block in section.body.blocks}
         with reading_at_hand() as read:
             cited = cited_measures(read.session, content.frame.unit, ids)
-        known[content] = bulk_release_url(cited[key].measure for key in sorted(cited) if not cited[key].is_current)
-    return known[content]
+        cached_urls[content] = bulk_release_url(
+            cited[key].measure for key in sorted(cited) if not cited[key].is_current
+        )
+    return cached_urls[content]

@@ -1,4 +1,4 @@
-"""The page on which writers see a working copy's findings, set them aside and tell projects apart.
+"""The page on which writers see a working copy's findings, dismiss them and review possible duplicates.
 
 It lists the causes of the findings, each with the page that fixes it.
 """
@@ -47,33 +47,33 @@ class Cause:
 
 
 def causes_with_fixes(session: Session, content: Content, findings: Sequence[Shown]) -> list[Cause]:
-    """Return the causes, those that block submission first."""
-    tables, names = Tables(session, content), Counter(one.field for one in as_named(content))
-    groups = kinds_among(sorted(findings, key=lambda one: (not one.blocks, by_seriousness(one.finding))))
+    """Return the causes, starting with the ones that block submission."""
+    tables, names = Tables(session, content), Counter(name.field for name in as_named(content))
+    groups = kinds_among(sorted(findings, key=lambda view: (not view.blocks, by_seriousness(view.finding))))
     return [Cause(group, *_fix_of(group, tables, names)) for group in groups]
 
 
 def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> tuple[str, str]:
-    first, place = group.first, place_of(group.lines[0].content.frame.plan)
+    first, url_values = group.first, place_of(group.lines[0].content.frame.plan)
     if first.code in {Gap.UNMATCHED, Gap.PROJECT_WITHOUT_INDICATOR} and names[first.field]:
         label = _("Match names (%(count)s)", count=number(names[first.field]))
-        return label, url_for("findings.names", **place, field=first.field)
+        return label, url_for("findings.names", **url_values, field=first.field)
     if first.code is Gap.EMPTY_CHAPTER:
-        return _("Import text from Word"), url_for("projects.text_form", **place)
+        return _("Import text from Word"), url_for("projects.text_form", **url_values)
     if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
         label = _("Release the data together") if first.code in NEEDS_RELEASE else _("Add what is missing")
         return label, group.lines[0].address
     if first.field == "alignments":
-        return _("Choose the links"), url_for("findings.above", **place)
-    if any(tables.cells(one.finding) for one in group.lines):
-        return _("Fix in one table"), url_for("findings.fix_form", **place, cause=first.cause)
-    return _("Review each"), url_for("findings.index", **place, kind=first.cause)
+        return _("Choose the links"), url_for("findings.above", **url_values)
+    if any(tables.cells(view.finding) for view in group.lines):
+        return _("Fix in one table"), url_for("findings.fix_form", **url_values, cause=first.cause)
+    return _("Review each"), url_for("findings.index", **url_values, kind=first.cause)
 
 
 @blueprint.get("/plans/<cycle>/<unit>/findings")
 @signed_in
 def index(cycle: str, unit: str) -> str | Response:
-    """List the findings; `to` leads on to an object, for pages that know only its uid."""
+    """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
     if uid := request.args.get("to"):
         with reading() as read:
             return redirect(content_address(workspace(read, cycle, unit).content, uid))
@@ -83,11 +83,11 @@ def index(cycle: str, unit: str) -> str | Response:
 @blueprint.post("/plans/<cycle>/<unit>/findings")
 @signed_in
 def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
-    """Set a finding aside, say what a pair is, or take that back."""
+    """Dismiss a finding, record whether two projects are duplicates, or undo either."""
     with reading() as read:
         plan, key = plan_to_write(read, cycle, unit).plan_key, request.form.get("finding", "")
-    reason, said = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
-    likeness = Likeness(said) if said in set(Likeness) else None
+    reason, likeness_code = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
+    likeness = Likeness(likeness_code) if likeness_code in set(Likeness) else None
     if "reopen" in request.form:
         transact(lambda uow: finding_responses.reopen(uow, plan, key, seen=request.form.get("seen")))
         flash(_("The finding is open again."), "done")
@@ -96,41 +96,41 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     else:
         transact(lambda uow: finding_responses.answer(uow, plan, key, reason=reason, likeness=likeness))
         if likeness is Likeness.SAME:
-            kept = _(
+            message = _(
                 "Saved under your name. Both projects are still in the plan, and the budget counts twice until you "
                 "press “Remove this project” under one of them."
             )
         else:
-            kept = _("Saved under your name. The edition's reviewers can read it.")
-        flash(kept, "done")
-    asked = {name: request.args.get(name) for name in ("about", "kind", "page")}
-    return redirect(url_for("findings.index", cycle=cycle, unit=unit, **asked), code=303)  # type: ignore[arg-type]
+            message = _("Saved under your name. The edition's reviewers can read it.")
+        flash(message, "done")
+    parameters = {name: request.args.get(name) for name in ("about", "kind", "page")}
+    return redirect(url_for("findings.index", cycle=cycle, unit=unit, **parameters), code=303)  # type: ignore[arg-type]
 
 
 def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
     about, kind = request.args.get("about", ""), request.args.get("kind", "")
     with reading() as read:
         space = workspace(read, cycle, unit)
-        found = of_working_copy(read, space.content)
-        if not (about or kind):  # a refused answer is not folded away
-            about = next((one.finding.uid for one in found if one.finding.key == refused), "")
-        waiting = [one for one in found if one.finding.is_open or one.blocks]
-        answered = [one for one in found if one.finding.answer is not None]
+        findings = of_working_copy(read, space.content)
+        if not (about or kind):  # Show the finding whose answer was rejected, instead of the list of causes.
+            about = next((view.finding.uid for view in findings if view.finding.key == refused), "")
+        waiting = [view for view in findings if view.finding.is_open or view.blocks]
+        answered = [view for view in findings if view.finding.answer is not None]
         chosen = [
-            one
-            for one in (answered if kind == "answered" else found if about else waiting)
-            if about in {"", one.finding.uid} and kind in {"", "answered", one.finding.code, one.finding.cause}
+            view
+            for view in (answered if kind == "answered" else findings if about else waiting)
+            if about in {"", view.finding.uid} and kind in {"", "answered", view.finding.code, view.finding.cause}
         ]
-        part = offset_page("page", len(chosen))
-        lines = part.slice(chosen) if kind or about else []
+        pagination = offset_page("page", len(chosen))
+        page_findings = pagination.slice(chosen) if kind or about else []
         return render_template(
             "findings/index.html",
             space=space,
-            lines=lines,
-            part=part,
+            lines=page_findings,
+            part=pagination,
             causes=[] if kind or about else causes_with_fixes(read.session, space.content, waiting),
-            waiting=len({one.finding.cause for one in waiting}),
-            blocks=len({one.finding.cause for one in waiting if one.blocks}),
+            waiting=len({view.finding.cause for view in waiting}),
+            blocks=len({view.finding.cause for view in waiting if view.blocks}),
             answered=len(answered),
             kind=kind,
             about=about,
@@ -138,7 +138,7 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
             version_of=version_of,
             told=lambda uid: told(space.content, space.content.items[uid]),
             refused=refused,
-            is_listed=any(one.finding.key == refused for one in lines),
+            is_listed=any(view.finding.key == refused for view in page_findings),
             reason=reason,
             problem=problem,
         )

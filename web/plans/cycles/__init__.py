@@ -1,4 +1,4 @@
-"""Planning cycles: the list, the board of a cycle, its calendar and re-issues, opening a cycle."""
+"""The pages that list, open and reschedule planning cycles, and show their boards and calendars."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""This package's rows of the access table, which state the response that each user gets on each route."""
 
 from __future__ import annotations
 
@@ -38,12 +38,24 @@ ROUTES: Final = under(
     Route("GET", "cycles.reissue", _l("Rescheduling form"), _CYCLE_DATES),
     Route("POST", "cycles.reissue_submit", _l("Reschedule a step"), _CYCLE_DATES),
     Route("GET", "cycles.withdraw", _l("Form for undoing a schedule change"), _CYCLE_DATES),
-    Route("POST", "cycles.withdraw_submit", _l("Undo a date change"), (
-        line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
-    )),
+    Route(
+        "POST",
+        "cycles.withdraw_submit",
+        _l("Undo a date change"),
+        (
+            line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED),
+            _CYCLE_DATES[1],
+        ),
+    ),
     Route("GET", "cycles.ask_joining", _l("The form for adding units to a cycle"), _CYCLE_DATES),
-    Route("POST", "cycles.join", _l("Add units to the cycle"), (
-        line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
-    )),
+    Route(
+        "POST",
+        "cycles.join",
+        _l("Add units to the cycle"),
+        (
+            line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED),
+            _CYCLE_DATES[1],
+        ),
+    ),
     Route("POST", "cycles.open_intake", _l("Reopen the intake for national review"), _CYCLE_DATES),
-)  # fmt: skip
+)

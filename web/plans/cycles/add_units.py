@@ -1,4 +1,4 @@
-"""Units join a cycle that is open already: choose them, look at their dates and at what will happen, add them."""
+"""The pages that add units to an open cycle, with a preview of their dates and of the effects."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from workflows.plans.schedule.cycles import get_cycle, units_of
 
 @dataclass(frozen=True, slots=True)
 class Joinable:
-    """A cycle with those who are not in it, the dates for them, and why none can join, if that is so."""
+    """A cycle with the units that are not in it and their proposed dates. `refusal` says why none can join."""
 
     cycle: Cycle
     country: Country
@@ -40,34 +40,34 @@ class Joinable:
 @blueprint.get("/<code>/units")
 @signed_in
 def ask_joining(code: str) -> str:
-    """Ask which units join a cycle, and by which dates they work."""
+    """Show the form for choosing the units that join a cycle, and their due dates."""
     with reading() as read:
-        found = _joinable(read, code)
-        chosen = found.country.chosen(request.args.getlist("unit"), ())
-        return _page(found, joining_form(read).open(found.variables), chosen)
+        joinable = _joinable(read, code)
+        chosen = joinable.country.chosen(request.args.getlist("unit"), ())
+        return _page(joinable, joining_form(read).open(joinable.variables), chosen)
 
 
 @blueprint.post("/<code>/units")
 @signed_in
 def join(code: str) -> str | tuple[str, int] | Response:
-    """Show what will happen to the chosen units; when just these were shown, add them."""
-    typed = request.form.to_dict(flat=False)
+    """Preview the effects of adding the chosen units, or add them if exactly these were previewed."""
+    form_data = request.form.to_dict(flat=False)
     with reading() as read:
-        found = _joinable(read, code)
-        chosen = found.country.chosen(typed.get("unit", ()), typed.get("area", ()))
-        bound = joining_form(read).submit(found.variables, typed)
-        seen = request.form.get("seen", "").split()
-        if seen and not chosen and found.country.codes.isdisjoint(seen):
+        joinable = _joinable(read, code)
+        chosen = joinable.country.chosen(form_data.get("unit", ()), form_data.get("area", ()))
+        bound = joining_form(read).submit(joinable.variables, form_data)
+        previewed = request.form.get("seen", "").split()
+        if previewed and not chosen and joinable.country.codes.isdisjoint(previewed):
             flash(_("These units are in the cycle already."), "done")
             return redirect(url_for("cycles.cycle", code=code), code=303)
-        if found.refusal:
-            return _page(found, bound, chosen), 409
+        if joinable.refusal:
+            return _page(joinable, bound, chosen), 409
         if not chosen:
             bound.errors = (none_chosen(), *bound.errors)
         if bound.errors:
-            return _page(found, bound, chosen), 422
-        if seen != chosen:
-            return _page(found, bound, chosen, **_foreseen(read, found, chosen))
+            return _page(joinable, bound, chosen), 422
+        if previewed != chosen:
+            return _page(joinable, bound, chosen, **_foreseen(read, joinable, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
     try:
         transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
@@ -97,19 +97,19 @@ def _joinable(read: Reading, code: str) -> Joinable:
     return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
 
 
-def _foreseen(read: Reading, found: Joinable, chosen: Sequence[str]) -> dict[str, object]:
-    """Return what comes of it when these join: who is missing for the work, and whom their clusters do not ask."""
-    begun = units_of(read.session, found.cycle) if found.variables["calendar"] else ()
+def _foreseen(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[str, object]:
+    """Return the preview, with the units' vacancies and the members that a joining cluster will not ask."""
+    started_units = units_of(read.session, joinable.cycle) if joinable.variables["calendar"] else ()
     return {
         "joining": units_for_cycle(read.session, chosen, read.now),
-        "ahead": [translated(unit.name) for unit in begun if unit.cluster in chosen],
-        "vacant": vacant_by_cluster(read, found.country, chosen),
-        "unasked": without_offices(read, found.country, chosen),
+        "ahead": [translated(unit.name) for unit in started_units if unit.cluster in chosen],
+        "vacant": vacant_by_cluster(read, joinable.country, chosen),
+        "unasked": without_offices(read, joinable.country, chosen),
         "staffs": heads_country(read),
     }
 
 
-def _page(found: Joinable, bound: BoundForm, chosen: Collection[str], **foreseen: object) -> str:
+def _page(found: Joinable, bound: BoundForm, chosen: Collection[str], **preview: object) -> str:
     return render_template(
         "cycles/join.html",
         cycle=found.cycle,
@@ -119,5 +119,5 @@ def _page(found: Joinable, bound: BoundForm, chosen: Collection[str], **foreseen
         form=bound,
         chosen=frozenset(chosen),
         units_id=UNITS_ID,
-        **foreseen,
+        **preview,
     )

@@ -1,4 +1,4 @@
-"""The board as its page shows it: what the address asks for, rows by region and cluster, counts that lead to rows."""
+"""Filters a cycle's board by the query string, and groups and counts its rows by region and cluster."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Namer = Callable[[str], str]
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What the address asks for; what it says wrongly counts as not said."""
+    """The filters and collapsed groups in the URL. Invalid values are ignored."""
 
     region: str
     cluster: str
@@ -27,18 +27,18 @@ class Wish:
 
     @classmethod
     def from_query(cls, query: MultiDict[str, str]) -> Wish:
-        """Read the address."""
-        standing = query.get("state", "")
+        """Read the filter from the query string."""
+        status = query.get("state", "")
         region, cluster = areas_asked(query)
         return cls(
             region=region,
             cluster=cluster,
-            standing=Standing(standing) if standing in set(Standing) else None,
+            standing=Standing(status) if status in set(Standing) else None,
             folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MOST_FOLDS] if code})),
         )
 
     def query(self, **changes: str | Sequence[str] | None) -> dict[str, str | Sequence[str]]:
-        """Return the parts of an address that says this wish, with changes."""
+        """Return the query parameters for this filter, with `changes` applied."""
         parts: dict[str, str | Sequence[str] | None] = {
             "region": self.region,
             "cluster": self.cluster,
@@ -49,12 +49,12 @@ class Wish:
         return {name: value for name, value in parts.items() if value}
 
     def turned(self, code: str) -> tuple[str, ...]:
-        """Return the folds with one of them turned."""
+        """Return the codes of the collapsed groups after toggling one."""
         return tuple(sorted(set(self.folded) ^ {code}))
 
     @property
     def filters(self) -> bool:
-        """Tell whether rows are left out."""
+        """Whether any filter is active."""
         return bool(self.region or self.cluster or self.standing)
 
 
@@ -87,41 +87,43 @@ class BoardView:
     board: Board
     wish: Wish
     regions: tuple[RegionGroup, ...]
-    whole: Mapping[Standing, int]  # of all units that are seen, whatever the filter
+    whole: Mapping[Standing, int]  # counts for all visible units, regardless of the filter
     shown: int
     region_choices: tuple[tuple[str, str], ...]
     cluster_choices: tuple[tuple[str, str], ...]
 
     @property
     def units(self) -> int:
-        """How many units are seen."""
+        """The number of units that the user can see."""
         return len(self.board.rows)
 
 
-def arrange(board: Board, wish: Wish, *, region_name: Namer, cluster_name: Namer) -> BoardView:
-    """Sort the rows into regions and clusters, cut to what is asked for."""
+def arrange(board: Board, criteria: Wish, *, region_name: Namer, cluster_name: Namer) -> BoardView:
+    """Filter the rows, and group them by region and cluster."""
     board = _without_empty_columns(board)
-    rows = [row for row in board.rows if _asked(row, wish)]
+    rows = [row for row in board.rows if _asked(row, criteria)]
     regions = tuple(
         RegionGroup(
             code=code,
             name=region_name(code),
-            tally=tally(inside),
-            clusters=tuple(_clusters(inside, wish, cluster_name)),
-            folded=code in wish.folded,
+            tally=tally(group_rows),
+            clusters=tuple(_clusters(group_rows, criteria, cluster_name)),
+            folded=code in criteria.folded,
         )
-        for code, inside in _by(rows, lambda row: row.region)
+        for code, group_rows in _by(rows, lambda row: row.region)
     )
-    homes = dict.fromkeys((row.cluster or "", row.region) for row in board.rows if row.cluster)
+    cluster_regions = dict.fromkeys((row.cluster or "", row.region) for row in board.rows if row.cluster)
     return BoardView(
         board=board,
-        wish=wish,
+        wish=criteria,
         regions=regions,
         whole=tally(board.rows),
         shown=len(rows),
         region_choices=tuple((code, region_name(code)) for code in dict.fromkeys(row.region for row in board.rows)),
         cluster_choices=tuple(
-            (code, cluster_name(code)) for code, region in homes if not wish.region or region == wish.region
+            (code, cluster_name(code))
+            for code, region in cluster_regions
+            if not criteria.region or region == criteria.region
         ),
     )
 
@@ -132,8 +134,8 @@ def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
 
 
 def standings_shown(board: Board) -> list[Standing]:
-    """Return the standings that get a column and a filter. Skipped reviews appear only where they occur."""
-    return [one for one, count in tally(board.rows).items() if count or one is not Standing.REVIEW_SKIPPED]
+    """Return the statuses that get a column and a filter. Skipped reviews appear only if they occur."""
+    return [status for status, count in tally(board.rows).items() if count or status is not Standing.REVIEW_SKIPPED]
 
 
 def _without_empty_columns(board: Board) -> Board:
@@ -142,20 +144,20 @@ def _without_empty_columns(board: Board) -> Board:
     return replace(board, stages=tuple(stage for stage in board.stages if stage.code in used), rows=tuple(rows))
 
 
-def _asked(row: BoardRow, wish: Wish) -> bool:
+def _asked(row: BoardRow, criteria: Wish) -> bool:
     return (
-        (not wish.region or row.region == wish.region)
-        and (not wish.cluster or row.cluster == wish.cluster)
-        and (wish.standing is None or row.standing is wish.standing)
+        (not criteria.region or row.region == criteria.region)
+        and (not criteria.cluster or row.cluster == criteria.cluster)
+        and (criteria.standing is None or row.standing is criteria.standing)
     )
 
 
-def _clusters(rows: Iterable[BoardRow], wish: Wish, cluster_name: Namer) -> Iterable[ClusterGroup]:
-    for code, inside in _by(rows, lambda row: row.cluster or ""):
-        yield ClusterGroup(code, cluster_name(code), tally(inside), tuple(inside), code in wish.folded)
+def _clusters(rows: Iterable[BoardRow], criteria: Wish, cluster_name: Namer) -> Iterable[ClusterGroup]:
+    for code, group_rows in _by(rows, lambda row: row.cluster or ""):
+        yield ClusterGroup(code, cluster_name(code), tally(group_rows), tuple(group_rows), code in criteria.folded)
 
 
 def _by(rows: Iterable[BoardRow], key: Callable[[BoardRow], str]) -> Iterable[tuple[str, list[BoardRow]]]:
     """Group rows that the board has already put in order."""
-    for code, inside in groupby(rows, key):
-        yield code, list(inside)
+    for code, group_rows in groupby(rows, key):
+        yield code, list(group_rows)

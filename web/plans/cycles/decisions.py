@@ -1,4 +1,4 @@
-"""The list of what the bodies have decided in a cycle, meeting by meeting."""
+"""The page that lists a cycle's decisions by meeting."""
 
 from __future__ import annotations
 
@@ -28,33 +28,35 @@ PAGE: Final = 100
 @blueprint.get("/<code>/decisions")
 @signed_in
 def decisions(code: str) -> str:
-    """List the decisions that stand, of all bodies or of one, the last recorded first."""
-    named, before = request.args.get("body", ""), int_cursor("before")
-    body = Body(named) if named in set(Body) else None
+    """List the valid decisions of all bodies or of one, most recently recorded first."""
+    body_code, before = request.args.get("body", ""), int_cursor("before")
+    body = Body(body_code) if body_code in set(Body) else None
     with reading() as read:
         read_board(read, code)
         cycle = get_cycle(read.session, code)
-        found = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=PAGE + 1)
-        found, pagination = cursor_page("before", found, PAGE, lambda one: one.decision.id)
-        found = [under_key(read, plan_key(code, one.unit), one) for one in found]
+        entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=PAGE + 1)
+        entries, pagination = cursor_page("before", entries, PAGE, lambda entry: entry.decision.id)
+        entries = [under_key(read, plan_key(code, entry.unit), entry) for entry in entries]
         return render_template(
             "cycles/decisions.html",
             **frame_of(read, code),
-            meetings=_by_meeting(found),
+            meetings=_by_meeting(entries),
             circulars={
-                one.decision.id: circular_of(one.decision, circulars_to(read, one.instance_id))
-                for one in found
-                if one.decision.body == Body.CABINET
+                entry.decision.id: circular_of(entry.decision, circulars_to(read, entry.instance_id))
+                for entry in entries
+                if entry.decision.body == Body.CABINET
             },
             answers={
-                one.decision.id: under_key(
-                    read, plan_key(code, one.unit), answer_to_rejection(read, one.instance_id, recorded_in=one.task_id)
+                entry.decision.id: under_key(
+                    read,
+                    plan_key(code, entry.unit),
+                    answer_to_rejection(read, entry.instance_id, recorded_in=entry.task_id),
                 )
-                for one in found
-                if one.decision.outcome == Outcome.REJECT and one.instance_id
+                for entry in entries
+                if entry.decision.outcome == Outcome.REJECT and entry.instance_id
             },
             standings=standings_by_decision(
-                read.session, {one.unit for one in found}, [one.decision.id for one in found]
+                read.session, {entry.unit for entry in entries}, [entry.decision.id for entry in entries]
             ),
             bodies=list(Body),
             body=body,
@@ -62,11 +64,11 @@ def decisions(code: str) -> str:
         )
 
 
-def _by_meeting(listed: Iterable[Listed]) -> list[list[Listed]]:
-    """Return the decisions of each meeting together, also where others were recorded between them."""
+def _by_meeting(entries: Iterable[Listed]) -> list[list[Listed]]:
+    """Group decisions by meeting, even if other decisions were recorded between them."""
     meetings: dict[tuple[object, ...], list[Listed]] = defaultdict(list)
-    for one in listed:
-        said = one.decision
-        day = said.meeting_date or said.at.date()
-        meetings[said.body, said.capacity, meeting_number(said.meeting_no), day].append(one)
+    for entry in entries:
+        decision = entry.decision
+        day = decision.meeting_date or decision.at.date()
+        meetings[decision.body, decision.capacity, meeting_number(decision.meeting_no), day].append(entry)
     return list(meetings.values())

@@ -1,4 +1,4 @@
-"""The forms of cycles, in the same schema as task forms: opening a cycle, giving a step another date."""
+"""The forms for opening and rescheduling cycles, in the same schema as task forms."""
 
 from __future__ import annotations
 
@@ -33,30 +33,30 @@ from workflows.plans.schedule.local_calendar import own_steps
 from workflows.plans.states import CycleKind
 
 EVERYONE = "*"
-"""The choice of all units; an empty one would be none."""
+"""The option value for all units. An empty value would mean that nothing was chosen."""
 EARLIEST, LATEST = 2500, 2699  # fiscal years in the Buddhist era
 LONGEST_NOTICE = 90
 ANNOUNCED, DRAFTED = "announced", "drafted"
-"""How a cycle comes to its criteria."""
+"""The two sources of a cycle's criteria."""
 
 
 def opening_form(read: Reading) -> TaskForm:
-    """Return the form in which a cycle is described; its units are chosen beside it."""
+    """Return the form for a new cycle's settings. The units are chosen in a separate picker."""
     return page_form(read, _opening(select_locale(), served(read.session)))
 
 
 def withdrawal_form(read: Reading) -> TaskForm:
-    """Return the form by which a re-issue is taken back."""
+    """Return the form that undoes a rescheduling."""
     return page_form(read, _withdrawal(select_locale()))
 
 
 def joining_form(read: Reading) -> TaskForm:
-    """Return the form of the dates of units that join; they are proposed in its variable `calendar`."""
+    """Return the form for the due dates of joining units. Its variable `calendar` holds the proposed dates."""
     return page_form(read, _joining(select_locale()))
 
 
 def reissue_form(read: Reading) -> TaskForm:
-    """Return the form in which a step gets another date; steps and units are variables of the form."""
+    """Return the form that reschedules a step. The lists of steps and units are form variables."""
     return page_form(read, _reissue(select_locale()))
 
 
@@ -202,7 +202,7 @@ def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
 
 
 def _first_step(unit: str) -> Mapping[str, object]:
-    steps = [one for one in own_steps(unit, CycleKind.NEW_PLAN)[1:] if one.code != "cluster_inputs"]
+    steps = [step for step in own_steps(unit, CycleKind.NEW_PLAN)[1:] if step.code != "cluster_inputs"]
     return {
         "type": "select",
         "key": "first_step",
@@ -210,5 +210,5 @@ def _first_step(unit: str) -> Mapping[str, object]:
         "description": _(
             "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
         ),
-        "values": choices([(one.code, translated(one.name)) for one in steps]),
+        "values": choices([(step.code, translated(step.name)) for step in steps]),
     }

@@ -1,4 +1,4 @@
-"""What the cells of the board and the standings of units say: icon, words, and the kind that colours them."""
+"""The icons, texts and colour classes for the board's cells and the units' statuses."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW, SET_BACK
 
-NAMED = 3  # units in one line
+NAMED = 3  # per line of text
 ICONS = {
     CellState.LATE: "exclamation-circle-fill",
     CellState.DUE_SOON: "clock",
@@ -58,7 +58,7 @@ CHIPS = {
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """A cell in words."""
+    """The style, icon and text of a board cell."""
 
     kind: str
     icon: Markup
@@ -67,14 +67,14 @@ class Said:
 
 
 class CellWords:
-    """Says the cells of one page; what is the same is said once."""
+    """Builds the labels of one page's cells, reusing the label for identical cells."""
 
     def __init__(self) -> None:
         self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str, object], Said] = {}
         self._icons = {state: icon(name) for state, name in ICONS.items()}
 
     def __call__(self, cell: BoardCell) -> Said:
-        """Return a cell in words."""
+        """Return the label of a cell."""
         key = (
             cell.state,
             cell.working_days,
@@ -83,36 +83,35 @@ class CellWords:
             cell.body,
             cell.left_out or cell.paper,
         )
-        found = self._said.get(key)
-        if found is None:
+        label = self._said.get(key)
+        if label is None:
             head, text = _say(cell)
             if cell.paper is not None:
                 text = " · ".join(filter(None, [text, provenance_label(cell.paper)]))
-            looks = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
-            found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
-            self._said[key] = found
-        return found
+            display_state = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
+            label = Said(display_state.value.replace("_", "-"), self._icons.get(display_state, Markup()), head, text)
+            self._said[key] = label
+        return label
 
 
 def present_words(row: BoardRow) -> str:
-    """Return where a plan stands now, for beside its name: the column of that step may be out of view."""
+    """Return a plan's current step for display by its name, because the step's column may be out of view."""
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
-    first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
+    first = next((wait for wait in row.pending if wait.stage == REVIEW), row.pending[0])
     step = labels.pending_words(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
     return str(_("Waiting for: %(step)s", step=step))
 
 
 def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
-    """Return what is waited for after returns, refusals and postponements, and why each refused plan was refused."""
+    """Describe what returned, rejected and postponed plans are waiting for, and the reason for each rejection."""
     awaited: dict[str, str] = {
         DocumentState.RETURNED: _("correction of what was returned"),
         REFUSED: _("the unit's answer to what was not approved"),
         DEFERRED: _("the next meeting, for what was postponed"),
     }
     waits = [
-        (awaited[standing], [translated(row.name) for row in rows if row.plan_state == standing])
-        for standing in SET_BACK
+        (awaited[status], [translated(row.name) for row in rows if row.plan_state == status]) for status in SET_BACK
     ]
     waits.insert(
         -1, (_("the unit's answer to what was postponed"), [translated(row.name) for row in rows if _owes_answer(row)])
@@ -121,26 +120,27 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
     for step, names in waits:
         if names:
             count = ngettext("%(num)d plan", "%(num)d plans", len(names))
-            named = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
-            what = _("Waiting for: %(step)s", step=step)
-            lines.append(f"{what} ({count}) · {named}")
+            name_list = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
+            heading = _("Waiting for: %(step)s", step=step)
+            lines.append(f"{heading} ({count}) · {name_list}")
     return lines + [_rejection_line(row, cell) for row in rows for cell in row.cells if cell.body]
 
 
 def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
-    said = [
+    parts = [
         translated(row.name),
         f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}",
     ]
-    return " · ".join(filter(None, [*said, say_reason({"reason": cell.reason})]))
+    return " · ".join(filter(None, [*parts, say_reason({"reason": cell.reason})]))
 
 
 def _owes_answer(row: BoardRow) -> bool:
-    """Tell whether a postponed plan has a task of its own in the review: that of the next meeting is the cycle's."""
-    return row.plan_state == DEFERRED and any(one.stage == REVIEW and one.task_id for one in row.pending)
+    """Return whether a postponed plan has its own review task. The next meeting's task belongs to the cycle."""
+    return row.plan_state == DEFERRED and any(wait.stage == REVIEW and wait.task_id for wait in row.pending)
 
 
 def _say(cell: BoardCell) -> tuple[str, str]:
+    """Return the heading and the detail text of a cell."""
     days = cell.working_days
     if cell.came_late and cell.state is CellState.DONE:
         return _("Complete"), came_late_done_words(days)
@@ -148,7 +148,7 @@ def _say(cell: BoardCell) -> tuple[str, str]:
         return came_late_words(0), ngettext(
             "here for %(num)d working day", "here for %(num)d working days", days
         ) if days else ""
-    said: dict[CellState, Callable[[], tuple[str, str]]] = {
+    texts_by_state: dict[CellState, Callable[[], tuple[str, str]]] = {
         CellState.LATE: lambda: (_("Late"), _late(days)),
         CellState.DUE_SOON: lambda: (_("Due soon"), _left(days)),
         CellState.ON_TIME: lambda: (_("On time"), _left(days) if cell.due is not None else _("no due date")),
@@ -171,7 +171,7 @@ def _say(cell: BoardCell) -> tuple[str, str]:
         CellState.UPCOMING: lambda: ("", short_date(cell.due) if cell.due is not None else ""),
         CellState.NONE: lambda: ("", ""),
     }
-    return said[cell.state]()
+    return texts_by_state[cell.state]()
 
 
 def _late(days: int) -> str:

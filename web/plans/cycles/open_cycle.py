@@ -1,4 +1,4 @@
-"""Opening a cycle: describe it, look at what will happen, open it; nothing typed is lost on the way."""
+"""The pages that open a cycle: a form, a preview and the confirmation. Input is kept between them."""
 
 from __future__ import annotations
 
@@ -48,14 +48,14 @@ PERIOD_START = 2566
 """The first year of one national plan period; the others follow without gaps."""
 NOTICE_DAYS = 3
 DECIDING = (CYCLE_DESK, "policy_committee@TH", "cabinet@TH")
-"""Who drafts the criteria of a cycle and decides on them."""
+"""The positions that draft a cycle's criteria and decide on them."""
 NOTHING = "nothing"
-"""As a starting point: none of the earlier cycles."""
+"""The value of the `from` parameter that starts without copying an earlier cycle."""
 
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """What the form shows before anything is typed."""
+    """The form's initial values, and the cycle from which they were taken."""
 
     values: Mapping[str, object]
     units: frozenset[str]
@@ -65,7 +65,7 @@ class Start:
 @blueprint.get("/new")
 @signed_in
 def new() -> str:
-    """Ask for a new cycle, with the last one as the starting point."""
+    """Show the form for a new cycle, with defaults from the last one."""
     with reading() as read:
         _only_those_who_may(read)
         country = read_country(read.session, read.now)
@@ -77,39 +77,39 @@ def new() -> str:
 @blueprint.post("/new")
 @signed_in
 def create() -> str | tuple[str, int] | Response:
-    """Check what was typed and show what will happen, or open the cycle."""
-    typed = request.form.to_dict(flat=False)
+    """Validate the form and show the preview, or open the cycle."""
+    form_data = request.form.to_dict(flat=False)
     with reading() as read:
         _only_those_who_may(read)
         country = read_country(read.session, read.now)
-        chosen = country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
+        chosen = country.chosen(form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ()))
         form = opening_form(read)
         if request.form.get("act") == "edit":
-            return _page(country, form.open({}, typed), chosen=frozenset(chosen))
-        bound = form.submit({}, typed)
-        described = _described(read.session, bound, chosen)
-        if described is None:
+            return _page(country, form.open({}, form_data), chosen=frozenset(chosen))
+        bound = form.submit({}, form_data)
+        values = _described(read.session, bound, chosen)
+        if values is None:
             return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 422
-        wanted = _new_cycle(read, described, chosen)
+        new_cycle = _new_cycle(read, values, chosen)
         if request.form.get("act") != "open":
-            return _review(read, country, wanted, form.keep_declared(typed))
-    return _open(country, wanted, chosen, typed)
+            return _review(read, country, new_cycle, form.keep_declared(form_data))
+    return _open(country, new_cycle, chosen, form_data)
 
 
 def _open(
-    country: Country, wanted: NewCycle, chosen: Sequence[str], typed: Mapping[str, list[str]]
+    country: Country, new_cycle: NewCycle, chosen: Sequence[str], form_data: Mapping[str, list[str]]
 ) -> tuple[str, int] | Response:
-    def act(uow: UnitOfWork) -> str:
-        return commands.open_cycle(uow, wanted)
+    def save(uow: UnitOfWork) -> str:
+        return commands.open_cycle(uow, new_cycle)
 
     try:
-        code = transact(act)
+        code = transact(save)
     except CycleRefused:
         with reading() as read:  # somebody else has opened it meanwhile
-            bound = opening_form(read).submit({}, typed)
+            bound = opening_form(read).submit({}, form_data)
             _described(read.session, bound, chosen)
             return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 409
-    flash(_opened(code, wanted), "done")
+    flash(_opened(code, new_cycle), "done")
     with reading() as read:
         if is_own_planner(read.session, current_user.actor.groups):
             for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
@@ -118,19 +118,19 @@ def _open(
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
 
-def _opened(code: str, wanted: NewCycle) -> str:
+def _opened(code: str, new_cycle: NewCycle) -> str:
     with reading() as read:
-        following = TaskFilter(business_key=code)
-        named = [
+        task_filter = TaskFilter(business_key=code)
+        step_names = [
             _("%(step)s (with %(whom)s)", step=translated(task.name), whom=whom(read, task.candidate_groups))
-            for task in read.tasks.find(following, limit=NAMED)
+            for task in read.tasks.find(task_filter, limit=NAMED)
             if task.candidate_groups
         ]
-        steps = with_the_rest(read, named, following)
+        steps = with_the_rest(read, step_names, task_filter)
     return str(
         _(
             "The cycle %(name)s is open under the code %(code)s. Next: %(steps)s.",
-            name=wanted.name,
+            name=new_cycle.name,
             code=code,
             steps=steps,
         )
@@ -143,10 +143,12 @@ def _only_those_who_may(read: Reading) -> None:
 
 
 def _start(read: Reading, asked: str) -> Start:
-    """Return what the last cycle, or the one that is asked for, makes likely."""
+    """Derive the form's defaults from the cycle `source_code`, or else from the latest cycle."""
     criteria = {"criteria": _usual_criteria(read)}
-    known = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
-    last = next((cycle for cycle in known if cycle.code == asked), known[0] if known else None)
+    earlier_cycles = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
+    last = next(
+        (cycle for cycle in earlier_cycles if cycle.code == asked), earlier_cycles[0] if earlier_cycles else None
+    )
     if last is None or asked == NOTHING:
         year = fiscal_year(read.now) + 1
         if own_unit():
@@ -170,7 +172,7 @@ def _start(read: Reading, asked: str) -> Start:
 
 
 def _period_of(session: Session, year: int) -> tuple[int, int]:
-    """Return the nearest period of the served unit's plans; without a plan, the national period of a fiscal year."""
+    """Return the nearest period of the served unit's plans or, if it has none, the year's national period."""
     first = year - (year - PERIOD_START) % PLAN_YEARS
     return nearest_period(session, own_unit(), year) or (first, first + PLAN_YEARS - 1)
 
@@ -194,7 +196,7 @@ def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
 
 
 def _usual_criteria(read: Reading) -> str:
-    """Return how criteria come about here: where nobody decides on them they come by circular."""
+    """Return the default source of the criteria, which is a circular unless all deciding positions are filled."""
     deciding = filled(read.session, DECIDING, read.now)
     return DRAFTED if deciding == set(DECIDING) else ANNOUNCED
 
@@ -211,22 +213,22 @@ def _likely(year: int, kind: CycleKind, first: int, last: int) -> dict[str, obje
 
 
 def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dict[str, object] | None:
-    """Return the checked values; None when something is wrong, which then stands in the form."""
+    """Return the validated values, or None after adding errors to the form."""
     values = dict(bound.values)
     if values:
         first, last = _chosen_period(session, bound)
         values |= {"plan_from": first, "plan_to": last}
         if last < first:
             add_error(bound, "plan_to", _("The last year of the plan must not be before the first one."))
-        exists = _same_cycle(session, values)
-        if exists is not None:
+        existing = _same_cycle(session, values)
+        if existing is not None:
             add_error(
                 bound,
                 "fiscal_year",
                 _(
                     "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
-                    name=translated(exists.name),
-                    code=exists.code,
+                    name=translated(existing.name),
+                    code=existing.code,
                 ),
             )
     if not chosen:
@@ -240,9 +242,9 @@ def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
 
 
 def _running(session: Session, bound: BoundForm) -> str:
-    """Return the code of the cycle that is there in the place of the described one, while units can join it."""
-    same = _same_cycle(session, bound.values) if bound.values else None
-    return same.code if same is not None and not own_unit() and same.state != CycleState.CLOSED else ""
+    """Return the code of an existing cycle of the same year and kind that units can still join, or ""."""
+    existing = _same_cycle(session, bound.values) if bound.values else None
+    return existing.code if existing is not None and not own_unit() and existing.state != CycleState.CLOSED else ""
 
 
 def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str]) -> NewCycle:
@@ -275,18 +277,18 @@ def _page(
     )
 
 
-def _review(read: Reading, country: Country, wanted: NewCycle, kept: Mapping[str, Sequence[str]]) -> str:
-    """Show what will happen."""
-    chosen = {unit.unit for unit in wanted.units}
-    provinces = sum(unit.level is Level.PROVINCE for unit in wanted.units)
-    recorders = commands.recorders(read.session, wanted, read.now) if wanted.announced else []
+def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: Mapping[str, Sequence[str]]) -> str:
+    """Render the preview of the new cycle."""
+    chosen = {unit.unit for unit in new_cycle.units}
+    provinces = sum(unit.level is Level.PROVINCE for unit in new_cycle.units)
+    recorders = commands.recorders(read.session, new_cycle, read.now) if new_cycle.announced else []
     return render_template(
         "cycles/new_review.html",
-        wanted=wanted,
+        wanted=new_cycle,
         recorders=whom(read, recorders) if recorders else "",
-        kind=labels.label(labels.CYCLE_KINDS, wanted.kind),
-        verb=labels.label(labels.CABINET_OUTCOMES, wanted.cabinet_verb),
-        ending=labels.label(labels.BODIES, wanted.ending_body),
+        kind=labels.label(labels.CYCLE_KINDS, new_cycle.kind),
+        verb=labels.label(labels.CABINET_OUTCOMES, new_cycle.cabinet_verb),
+        ending=labels.label(labels.BODIES, new_cycle.ending_body),
         regions=[
             (region, [cluster for cluster in region.clusters if cluster.codes & chosen])
             for region in country.regions
@@ -297,6 +299,6 @@ def _review(read: Reading, country: Country, wanted: NewCycle, kept: Mapping[str
         unasked=without_offices(read, country, chosen),
         staffs=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
-        clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(wanted.units) - provinces),
-        kept=kept,
+        clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(new_cycle.units) - provinces),
+        kept=form_fields,
     )

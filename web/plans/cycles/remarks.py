@@ -1,4 +1,4 @@
-"""The remarks on the plans of a cycle that have no answer yet, plan by plan."""
+"""The page that lists the unanswered remarks of a cycle by plan."""
 
 from __future__ import annotations
 
@@ -18,27 +18,27 @@ from workflows.plans.queries.review.open_remarks import with_open_remarks
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import ObservationState
 
-PAGE: Final = 20  # plans
+PAGE: Final = 20
 
 
 @blueprint.get("/<code>/remarks")
 @signed_in
 def remarks(code: str) -> str:
-    """List the open remarks of the plans that somebody sees."""
+    """List the open remarks of the plans that the user can see."""
     with reading() as read:
         units = {row.unit for row in read_board(read, code).rows}
         after = request.args.get("after", "") if request.args.get("after") in units else ""
-        found = with_open_remarks(read.session, get_cycle(read.session, code), sight(), after=after, limit=PAGE + 1)
-        shown, pagination = cursor_page("after", found, PAGE, lambda one: one.unit)
-        unit_of = {one.plan_key: one.unit for one in shown}
+        documents = with_open_remarks(read.session, get_cycle(read.session, code), sight(), after=after, limit=PAGE + 1)
+        page_documents, pagination = cursor_page("after", documents, PAGE, lambda document: document.unit)
+        unit_of = {document.plan_key: document.unit for document in page_documents}
         plans = [
-            replace(plan, remarks=tuple(one for one in plan.remarks if one.remark.state == ObservationState.OPEN))
+            replace(plan, remarks=tuple(entry for entry in plan.remarks if entry.remark.state == ObservationState.OPEN))
             for plan in remarks_in(read.session, unit_of)
         ]
         return render_template(
             "cycles/remarks.html",
             **frame_of(read, code),
-            plans=[under_key(read, one.plan_key, one) for one in plans],
+            plans=[under_key(read, plan.plan_key, plan) for plan in plans],
             unit_of=unit_of,
             standings=list(RemarkStanding),
             pagination=pagination,

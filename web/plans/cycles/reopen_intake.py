@@ -1,4 +1,4 @@
-"""Taking plans in again for the national review, after the desk has closed the intake."""
+"""The route that reopens the intake of the national review after it was closed."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from workflows.plans.errors import IntakeOpen
 @blueprint.post("/<code>/intake")
 @signed_in
 def open_intake(code: str) -> Response:
-    """Open the next bundle for plans that are still to come."""
+    """Open the next batch for plans that are still expected."""
     if not may_run():
         abort(403)
     try:

@@ -1,4 +1,4 @@
-"""Giving a step another date: describe it, look at what moves, confirm; possible after the date has passed too."""
+"""The pages that reschedule a step, with a preview of the affected tasks, even after its date has passed."""
 
 from __future__ import annotations
 
@@ -34,85 +34,85 @@ from workflows.plans.states import CycleState
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """A re-issue as it was typed, checked."""
+    """The validated values of the rescheduling form, with their preview."""
 
     values: Mapping[str, object]
     preview: Preview
 
     @property
     def unit(self) -> str:
-        """The unit for which it holds; empty for all."""
+        """The unit to which the change applies, or "" for all units."""
         return _unit(self.values)
 
 
 @blueprint.get("/<code>/calendar/reissue")
 @signed_in
 def reissue(code: str) -> str:
-    """Ask for another date of a step."""
+    """Show the form for rescheduling a step."""
     with reading() as read:
-        row, page = open_cycle(read, code)
-        begin = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or EVERYONE}
-        bound = reissue_form(read).open(_choices(page) | begin)
-        return _page(row, page, bound)
+        cycle, page = open_cycle(read, code)
+        initial = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or EVERYONE}
+        bound = reissue_form(read).open(_choices(page) | initial)
+        return _page(cycle, page, bound)
 
 
 @blueprint.post("/<code>/calendar/reissue")
 @signed_in
 def reissue_submit(code: str) -> str | tuple[str, int] | Response:
-    """Show what would move, or move it."""
-    typed = request.form.to_dict(flat=False)
+    """Preview the rescheduling, or apply it once it is confirmed."""
+    form_data = request.form.to_dict(flat=False)
     with reading() as read:
-        row, page = open_cycle(read, code)
-        bound, questions = read_answers(reissue_form(read), _choices(page), typed)
-        wanted = _wanted(read, row, bound)
-        if wanted is None:
-            return _page(row, page, bound), 422
+        cycle, page = open_cycle(read, code)
+        bound, questions = read_answers(reissue_form(read), _choices(page), form_data)
+        change = _wanted(read, cycle, bound)
+        if change is None:
+            return _page(cycle, page, bound), 422
     try:
-        moved = _carry_out(code, wanted)
+        moved = _carry_out(code, change)
     except NotShown as unseen:
         with reading() as read:
-            row, page = open_cycle(read, code)
-            told = told_effects(read, unseen.effects)
-            asking = render_template(
+            cycle, page = open_cycle(read, code)
+            effects = told_effects(read, unseen.effects)
+            confirmation = render_template(
                 "cycles/confirm_reissue.html",
                 cycle=page.summary,
                 form=bound,
-                wanted=wanted,
-                seen=wanted.preview,
-                shown=told,
+                wanted=change,
+                seen=change.preview,
+                shown=effects,
                 titles={unit.unit: translated(unit.title) for unit in page.units},
                 **confirming(bound, questions),
             )
-            return asking, 409 if told.changed else 422 if questions.are_open else 200
-    flash(_done(wanted.preview, moved), "done")
-    place = f"due-{wanted.preview.step}-{wanted.unit}" if wanted.unit else f"due-{wanted.preview.step}"
-    return redirect(url_for("cycles.calendar", code=code, _anchor=place), code=303)
+            return confirmation, 409 if effects.changed else 422 if questions.are_open else 200
+    flash(_done(change.preview, moved), "done")
+    anchor = f"due-{change.preview.step}-{change.unit}" if change.unit else f"due-{change.preview.step}"
+    return redirect(url_for("cycles.calendar", code=code, _anchor=anchor), code=303)
 
 
-def _carry_out(code: str, wanted: Wanted) -> int:
-    """Re-issue the date and return how many tasks moved.
+def _carry_out(code: str, change: Wanted) -> int:
+    """Reschedule the step and return how many tasks moved.
 
     Raises:
-        NotShown: The page has not shown what would come of it, or something else would by now.
+        NotShown: The user has not seen the effects, or the effects have changed since.
     """
-    values, step, due = wanted.values, wanted.preview.step, as_day(wanted.values["due"])
+    values, step, due = change.values, change.preview.step, as_day(change.values["due"])
 
-    def act(uow: UnitOfWork) -> None:
+    def reschedule(uow: UnitOfWork) -> None:
         reason, order = str(values["reason"]), str(values["order_ref"])
-        commands.reissue_due(uow, code, step=step, due=due, reason=reason, order_ref=order, unit=wanted.unit)
+        commands.reissue_due(uow, code, step=step, due=due, reason=reason, order_ref=order, unit=change.unit)
 
-    transact_with_what_follows(act, further=partial(of_reissue, code), always=True)
-    return len(wanted.preview.moved)
+    transact_with_what_follows(reschedule, further=partial(of_reissue, code), always=True)
+    return len(change.preview.moved)
 
 
 def open_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage]:
     """Return a cycle whose dates this person may change now."""
     if not may_manage(read, code):
         abort(403)
-    row = get_cycle(read.session, code)
-    if row.state != CycleState.ISSUED:
+    cycle = get_cycle(read.session, code)
+    if cycle.state != CycleState.ISSUED:
         abort(409)
-    return row, cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
+    return cycle, cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
 
 
 def _choices(page: CyclePage) -> dict[str, object]:
@@ -133,20 +133,20 @@ def _choices(page: CyclePage) -> dict[str, object]:
     }
 
 
-def _wanted(read: Reading, row: Cycle, bound: BoundForm) -> Wanted | None:
-    """Return what was typed when it can be done; else the form says why not."""
+def _wanted(read: Reading, cycle: Cycle, bound: BoundForm) -> Wanted | None:
+    """Return the requested change, or None if the form has errors."""
     if bound.errors:
         return None
     values = bound.values
-    found = preview(
-        read.session, row, step=str(values["step"]), due=as_day(values["due"]), now=read.now, unit=_unit(values)
+    result = preview(
+        read.session, cycle, step=str(values["step"]), due=as_day(values["due"]), now=read.now, unit=_unit(values)
     )
-    if found.new_due == found.old_due:
+    if result.new_due == result.old_due:
         add_error(
-            bound, "due", _("The new date is the same as the current one: %(date)s.", date=long_date(found.old_due))
+            bound, "due", _("The new date is the same as the current one: %(date)s.", date=long_date(result.old_due))
         )
         return None
-    return Wanted(values, found)
+    return Wanted(values, result)
 
 
 def _unit(values: Mapping[str, object]) -> str:
@@ -157,14 +157,14 @@ def _page(row: Cycle, page: CyclePage, bound: BoundForm) -> str:
     return render_template("cycles/reissue.html", cycle=page.summary, code=row.code, form=bound)
 
 
-def _done(told: Preview, moved: int) -> str:
+def _done(result: Preview, moved: int) -> str:
     return " ".join(
         (
             _(
                 "%(step)s: the date is now %(new)s instead of %(old)s.",
-                step=translated(told.name),
-                new=long_date(told.new_due),
-                old=long_date(told.old_due),
+                step=translated(result.name),
+                new=long_date(result.new_due),
+                old=long_date(result.old_due),
             ),
             ngettext("%(num)d open task has moved.", "%(num)d open tasks have moved.", moved),
         )

@@ -1,4 +1,4 @@
-"""Taking back a re-issue of a date: choose it, look at what moves, confirm; refused once something has come of it."""
+"""The pages that undo a rescheduling after a preview. This is refused once the new date has been acted on."""
 
 from __future__ import annotations
 
@@ -30,35 +30,37 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 @blueprint.get("/<code>/calendar/withdraw")
 @signed_in
 def withdraw(code: str) -> str:
-    """Ask which re-issue is taken back, and why."""
+    """Show the form for choosing the rescheduling to undo, and the reason."""
     with reading() as read:
-        row, page = open_cycle(read, code)
+        cycle, page = open_cycle(read, code)
         chosen = {"reissue": request.args.get("reissue", "")}
-        return _page(page, withdrawal_form(read).open(_choices(read, row, page) | chosen))
+        return _page(page, withdrawal_form(read).open(_choices(read, cycle, page) | chosen))
 
 
 @blueprint.post("/<code>/calendar/withdraw")
 @signed_in
 def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
-    """Show what moves when a re-issue is taken back, or take it back."""
+    """Preview the effects of undoing a rescheduling, or undo it once that is confirmed."""
     with reading() as read:
-        row, page = open_cycle(read, code)
-        bound = withdrawal_form(read).submit(_choices(read, row, page), request.form.to_dict(flat=False))
+        cycle, page = open_cycle(read, code)
+        bound = withdrawal_form(read).submit(_choices(read, cycle, page), request.form.to_dict(flat=False))
         if bound.errors:
             return _page(page, bound), 422
     number, reason = int(str(bound.values["reissue"])), str(bound.values["reason"])
 
-    def act(uow: UnitOfWork) -> None:
+    def undo(uow: UnitOfWork) -> None:
         withdraw_reissue(uow, code, number, reason=reason)
 
     try:
-        transact_with_what_follows(act, further=partial(of_reissue, code), always=True)
+        transact_with_what_follows(undo, further=partial(of_reissue, code), always=True)
     except NotShown as unseen:
         with reading() as read:
-            told = told_effects(read, unseen.effects)
+            effects = told_effects(read, unseen.effects)
             question = Question(_("Undo a schedule change"), _("Undo the schedule change"))
-            asking = render_template("confirm.html", question=question, shown=told, **confirming(bound, Questions()))
-            return asking, 409 if told.changed else 200
+            confirmation = render_template(
+                "confirm.html", question=question, shown=effects, **confirming(bound, Questions())
+            )
+            return confirmation, 409 if effects.changed else 200
     except DateFollowed as refused:
         with reading() as read:
             add_error(bound, "reissue", _followed(read, refused.followed))
@@ -68,8 +70,8 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
 
 
 def _followed(read: Reading, followed: Followed) -> str:
-    who = directory().names_of(read.session, [followed.by or ""]).get(followed.by or "", "")
-    facts = {"name": translated(followed.name), "who": who, "when": date_time(followed.at)}
+    actor_name = directory().names_of(read.session, [followed.by or ""]).get(followed.by or "", "")
+    facts = {"name": translated(followed.name), "who": actor_name, "when": date_time(followed.at)}
     if followed.what is Came.ANOTHER_DATE:
         return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
     if followed.what is Came.DONE:
@@ -77,14 +79,18 @@ def _followed(read: Reading, followed: Followed) -> str:
     return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
 
 
-def _choices(read: Reading, row: Cycle, page: CyclePage) -> dict[str, object]:
+def _choices(read: Reading, cycle: Cycle, page: CyclePage) -> dict[str, object]:
     titles = {unit.unit: translated(unit.title) for unit in page.units}
-    found = latest_reissues(read.session, row)
-    return {"reissues": choices([(str(one.id), _told(one, date, titles.get(date.unit, ""))) for one, date in found])}
+    changes = latest_reissues(read.session, cycle)
+    return {
+        "reissues": choices(
+            [(str(change.id), _told(change, date, titles.get(date.unit, ""))) for change, date in changes]
+        )
+    }
 
 
 def _told(reissue: CycleReissue, date: CycleDue, unit: str) -> str:
-    """Return a re-issue in words: of which step, for whom, from when to when."""
+    """Describe a rescheduling by its step, its unit, and its old and new date."""
     days = _("from %(old)s to %(new)s", old=short_date(reissue.old_due), new=short_date(reissue.new_due))
     return " · ".join(filter(None, (translated(CALENDAR_NAMES.get(date.step, date.step)), unit, str(days))))
 

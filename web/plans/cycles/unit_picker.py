@@ -1,4 +1,4 @@
-"""Choosing the units of a cycle: single ones, or a whole cluster, region or the nation at once, also without script."""
+"""The picker for a cycle's units, singly or by cluster, region or nation. It works without JavaScript."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Choice:
 
 @dataclass(frozen=True, slots=True)
 class ClusterChoice:
-    """A cluster: its own plan, and its provinces."""
+    """A cluster in the picker, with its own plan and its provinces."""
 
     code: str
     name: str
@@ -38,13 +38,13 @@ class ClusterChoice:
 
     @property
     def codes(self) -> frozenset[str]:
-        """Return all units of it."""
+        """The codes of the cluster's selectable units."""
         return frozenset([self.code] if self.has_plan else []) | {province.code for province in self.provinces}
 
     def without(self, taken: Collection[str]) -> ClusterChoice:
-        """Return what is left of it."""
-        left = tuple(province for province in self.provinces if province.code not in taken)
-        return replace(self, provinces=left, has_plan=self.has_plan and self.code not in taken)
+        """Return the cluster without the excluded units."""
+        remaining = tuple(province for province in self.provinces if province.code not in taken)
+        return replace(self, provinces=remaining, has_plan=self.has_plan and self.code not in taken)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,34 +57,34 @@ class RegionChoice:
 
     @property
     def codes(self) -> frozenset[str]:
-        """Return all units of it."""
+        """The codes of the region's selectable units."""
         return frozenset().union(*(cluster.codes for cluster in self.clusters))
 
 
 @dataclass(frozen=True, slots=True)
 class Country:
-    """Everything that can be chosen."""
+    """All selectable units, grouped by region and cluster."""
 
     regions: tuple[RegionChoice, ...]
 
     @property
     def codes(self) -> frozenset[str]:
-        """Return all units of it."""
+        """The codes of all selectable units."""
         return frozenset().union(*(region.codes for region in self.regions))
 
     def chosen(self, units: Iterable[str], areas: Collection[str]) -> list[str]:
-        """Return the chosen units, clusters before their provinces; what is no unit counts as not said."""
-        wanted = set(units)
+        """Return the chosen units, with clusters before their provinces. Unknown codes are ignored."""
+        selected = set(units)
         if NATION in areas:
-            wanted |= self.codes
+            selected |= self.codes
         for region in self.regions:
-            wanted |= region.codes if region.code in areas else set()
+            selected |= region.codes if region.code in areas else set()
             for cluster in region.clusters:
-                wanted |= cluster.codes if cluster.code in areas else set()
-        return [code for code in self._in_order() if code in wanted]
+                selected |= cluster.codes if cluster.code in areas else set()
+        return [code for code in self._in_order() if code in selected]
 
     def without(self, taken: Collection[str]) -> Country:
-        """Return what is left to choose; clusters and regions of which nothing is left are not in it."""
+        """Return the choices without the excluded units, dropping clusters and regions that become empty."""
         regions = []
         for region in self.regions:
             clusters = (cluster.without(taken) for cluster in region.clusters)
@@ -99,7 +99,7 @@ class Country:
 
 
 def none_chosen() -> FormError:
-    """Say at the choice of units that there must be one."""
+    """Return the form error for an empty selection of units."""
     return FormError(UNITS_ID, _("Choose at least one province or cluster."))
 
 

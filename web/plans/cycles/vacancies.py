@@ -1,4 +1,4 @@
-"""Before a cycle is opened: where nobody could do the work that it brings, cluster by cluster."""
+"""Finds, by cluster, the vacant positions that would hold up a cycle that is about to be opened."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from workflows.organization.geography import NATION
 from workflows.organization.units import owing_data
 
 NAMED: Final = 6
-"""Positions of one cluster that are named; the page behind the link has all."""
+"""The number of positions listed for each cluster. The linked page shows all of them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,26 +31,26 @@ class Gap:
 
     @property
     def more(self) -> int:
-        """How many are not named."""
+        """The number of vacant positions that are not listed."""
         return self.count - len(self.titles)
 
 
 def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) -> list[Gap]:
-    """Return where nobody holds or acts in a position that the plans of these units need."""
-    above = [NATION, *(region.code for region in country.regions if region.codes & set(chosen))]
+    """Return by area the positions that these units' plans need and that have no holder or substitute."""
+    higher_units = [NATION, *(region.code for region in country.regions if region.codes & set(chosen))]
     clusters = [cluster for region in country.regions for cluster in region.clusters if cluster.codes & set(chosen)]
-    places = [(NATION, str(_("National and regional bodies")), above)]
-    places += [(one.code, one.name, sorted(one.codes & set(chosen))) for one in clusters]
-    if own := own_unit():
-        places = [(own, area_name(own), sorted(chosen))]
-    counts = count_vacancies(read.session, [*above, *chosen], read.now)
+    areas = [(NATION, str(_("National and regional bodies")), higher_units)]
+    areas += [(cluster.code, cluster.name, sorted(cluster.codes & set(chosen))) for cluster in clusters]
+    if served_unit := own_unit():
+        areas = [(served_unit, area_name(served_unit), sorted(chosen))]
+    counts = count_vacancies(read.session, [*higher_units, *chosen], read.now)
     gaps = []
-    for area, name, units in places:
+    for area, name, units in areas:
         count = sum(counts.get(unit, 0) for unit in units)
         if count:
-            found = [one.position for one in vacancies(read.session, units, read.now, limit=NAMED)]
-            titles = directory().group_titles(read.session, found)
-            gaps.append(Gap(area, name, count, [titles[position] for position in found]))
+            positions = [vacancy.position for vacancy in vacancies(read.session, units, read.now, limit=NAMED)]
+            titles = directory().group_titles(read.session, positions)
+            gaps.append(Gap(area, name, count, [titles[position] for position in positions]))
     return gaps
 
 
@@ -63,5 +63,5 @@ def without_offices(read: Reading, country: Country, chosen: Collection[str]) ->
         for province in cluster.provinces
         if province.code in chosen
     }
-    known = owing_data(read.session, names)
-    return [(code, name) for code, name in names.items() if code not in known]
+    with_offices = owing_data(read.session, names)
+    return [(code, name) for code, name in names.items() if code not in with_offices]

@@ -55,13 +55,13 @@ class Listed:
     """A cycle in the list."""
 
     cycle: CycleSummary
-    counts: Mapping[Standing, int] | None  # while it is under way
+    counts: Mapping[Standing, int] | None  # units by status; None unless the cycle is running
     next: NextDue | None
 
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """A step of the nation that is waited for; the same step for many plans is one."""
+    """An open national step. Tasks of the same step for many plans are combined. `came` is when it opened."""
 
     name: str
     groups: Sequence[str]
@@ -73,7 +73,7 @@ class Waiting:
 
 @blueprint.app_template_global()
 def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
-    """Tell whether the user may open a cycle and, with `only_if_idle`, none is running."""
+    """Return whether the user may open a cycle and, with `only_if_idle`, none is running."""
     with reading_at_hand() as read:
         if not may_open_cycle(read.session, current_user.actor.groups):
             return False
@@ -84,13 +84,13 @@ def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
 @blueprint.get("")
 @signed_in
 def index() -> str:
-    """List the cycles, newest first, with how their units stand."""
+    """List the cycles, newest first, with the number of units in each status."""
     with reading() as read:
-        found = cycles(read.session, sight=sight(), limit=MOST_LISTED)
-        running = [cycle.code for cycle in found if cycle.state == CycleState.ISSUED]
+        summaries = cycles(read.session, sight=sight(), limit=MOST_LISTED)
+        running = [cycle.code for cycle in summaries if cycle.state == CycleState.ISSUED]
         dues = next_dues(read.session, running, now=read.now)
         counts = tallies(read.session, running, now=read.now, working_days=directory().working_days, sight=sight())
-        listed = [Listed(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in found]
+        listed = [Listed(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in summaries]
         return render_template(
             "cycles/index.html",
             listed=listed,
@@ -107,28 +107,28 @@ def index() -> str:
 @blueprint.get("/<code>", endpoint="cycle")
 @signed_in
 def show(code: str) -> str:
-    """Show the board of a cycle: who is late."""
-    wish = Wish.from_query(request.args)
+    """Show a cycle's board, with the progress and delays of each unit."""
+    criteria = Wish.from_query(request.args)
     with reading() as read:
-        found = read_board(read, code)
-        view = arrange(found, wish, region_name=region_name, cluster_name=cluster_name)
+        cycle_board = read_board(read, code)
+        view = arrange(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
         return render_template(
             "cycles/board.html",
             **frame_of(read, code),
             view=view,
             say=CellWords(),
             present=present_words,
-            skipped=skip_marks(read, [row.plan_key for row in found.rows if row.plan_key]),
+            skipped=skip_marks(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
             set_back=SET_BACK,
-            set_back_lines=set_back_lines(found.rows),
+            set_back_lines=set_back_lines(cycle_board.rows),
             active=ACTIVE,
-            standings=standings_shown(found),
+            standings=standings_shown(cycle_board),
             standing_icons=STANDING_ICONS,
             chips=CHIPS,
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
             province=Level.PROVINCE,
             no_stage=_("The unit has no such step."),
-            stage_names={stage.code: translated(stage.name) for stage in found.stages},
+            stage_names={stage.code: translated(stage.name) for stage in cycle_board.stages},
         )
 
 
@@ -137,17 +137,17 @@ def show(code: str) -> str:
 def overview(code: str) -> str:
     """Compare the clusters."""
     with reading() as read:
-        found = read_board(read, code)
-        groups = by_cluster(found, cluster_name)
+        cycle_board = read_board(read, code)
+        groups = by_cluster(cycle_board, cluster_name)
         return render_template(
             "cycles/overview.html",
             **frame_of(read, code),
             groups=groups,
-            set_back_lines=set_back_lines(found.rows),
+            set_back_lines=set_back_lines(cycle_board.rows),
             most=max(len(group.rows) for group in groups),
-            units=len(found.rows),
-            whole=tally(found.rows),
-            standings=standings_shown(found),
+            units=len(cycle_board.rows),
+            whole=tally(cycle_board.rows),
+            standings=standings_shown(cycle_board),
             standing_icons=STANDING_ICONS,
         )
 
@@ -155,13 +155,13 @@ def overview(code: str) -> str:
 @blueprint.get("/<code>/calendar")
 @signed_in
 def calendar(code: str) -> str:
-    """Show the calendar: every date, the first one and the present one, and each re-issue with its reason."""
+    """Show each step's original and current date, and every rescheduling with its reason."""
     with reading() as read:
-        seen = {row.unit for row in read_board(read, code).rows}
+        visible_units = {row.unit for row in read_board(read, code).rows}
         frame = frame_of(read, code)
         page = frame["page"]
         assert isinstance(page, CyclePage)
-        dues = [due for due in page.calendar if not due.unit or due.unit in seen]
+        dues = [due for due in page.calendar if not due.unit or due.unit in visible_units]
         actors = {reissue.actor for due in dues for reissue in due.reissues}
         return render_template(
             "cycles/calendar.html",
@@ -177,33 +177,33 @@ def calendar(code: str) -> str:
 
 
 def _alike_together(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]]:
-    """Return dates with their units; those that joined with one date, and still have it, stand in one row."""
-    found: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
+    """Return due dates with their units. Units that joined with the same date and still have it share a row."""
+    rows: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
     for due in dues:
-        alike = (due.step, due.due) if due.unit and not due.reissues else (due.step, due.unit)
-        found.setdefault(alike, (due, []))[1].append(due.unit)
-    return list(found.values())
+        key = (due.step, due.due) if due.unit and not due.reissues else (due.step, due.unit)
+        rows.setdefault(key, (due, []))[1].append(due.unit)
+    return list(rows.values())
 
 
 def read_board(read: Reading, code: str) -> Board:
-    """Return the board of a cycle as far as the signed-in person sees.
+    """Return the rows of a cycle's board that the signed-in person can see.
 
     Raises:
-        PlanNotFound: There is no such cycle, or nothing of it may be seen; both are told alike.
+        PlanNotFound: The cycle does not exist, or no row is visible. The two cases are indistinguishable.
     """
-    found = board(read.session, code, now=read.now, working_days=directory().working_days, sight=sight())
-    if not found.rows:
+    cycle_board = board(read.session, code, now=read.now, working_days=directory().working_days, sight=sight())
+    if not cycle_board.rows:
         raise PlanNotFound
-    return found
+    return cycle_board
 
 
 def may_run() -> bool:
-    """Tell whether the signed-in person may manage every cycle."""
+    """Return whether the signed-in person may manage every cycle."""
     return may("start", current_user.actor.groups)
 
 
 def may_manage(read: Reading, code: str) -> bool:
-    """Tell whether the signed-in person may re-issue the dates of this cycle and add units to it."""
+    """Return whether the signed-in person may reschedule this cycle's steps and add units to it."""
     if may_run():
         return True
     cycle = find_cycle(read.session, code)
@@ -211,14 +211,15 @@ def may_manage(read: Reading, code: str) -> bool:
 
 
 def frame_of(read: Reading, code: str) -> dict[str, object]:
-    """Return what every page of a cycle shows above its own part."""
+    """Return the template context for the header of every cycle page."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
     served = served_units(read.session, read.now)
     return {
         "page": page,
         "cycle": page.summary,
         "now": read.now,
-        "may_join": may_manage(read, code) and (served is None or bool(served - {one.unit for one in page.units})),
+        "may_join": may_manage(read, code)
+        and (served is None or bool(served - {member.unit for member in page.units})),
         "is_national": served is None,
         "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
         "waiting": _waiting(page.waiting if sight().is_national else _of_all(page.waiting)),
@@ -228,19 +229,19 @@ def frame_of(read: Reading, code: str) -> dict[str, object]:
 
 
 def _of_all(steps: Sequence[StepView]) -> list[StepView]:
-    """Return the steps that are about all units alike; how many plans are in review is the nation's to know."""
+    """Return the steps that concern all units. Only national users may see how many plans are in review."""
     return [step for step in steps if step.process_id == CYCLE_PROCESS]
 
 
 def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
-    """Return what is waited for in the nation, the most pressing first."""
-    together: dict[tuple[str, Sequence[str]], list[StepView]] = {}
+    """Combine the open national steps by name and positions, most urgent first."""
+    steps_by_key: dict[tuple[str, Sequence[str]], list[StepView]] = {}
     for step in steps:
-        together.setdefault((step.name, step.groups), []).append(step)
+        steps_by_key.setdefault((step.name, step.groups), []).append(step)
     latest = dt.datetime.max.replace(tzinfo=dt.UTC)
-    found = []
-    for (name, groups), same in together.items():
-        first = min(same, key=lambda step: step.due or latest)
+    awaited = []
+    for (name, groups), grouped_steps in steps_by_key.items():
+        first = min(grouped_steps, key=lambda step: step.due or latest)
         days = first.working_days_late or first.working_days_left
-        found.append(Waiting(name, groups, len(same), first.due, days, first.opened_at))
-    return sorted(found, key=lambda waiting: waiting.due or latest)
+        awaited.append(Waiting(name, groups, len(grouped_steps), first.due, days, first.opened_at))
+    return sorted(awaited, key=lambda waiting: waiting.due or latest)

@@ -1,1 +1,1 @@
-"""Data requests: the choice of measures, the grid in an office's task, and what came back."""
+"""The pages for data requests: choosing measures, the grid in an office's task, and the replies."""

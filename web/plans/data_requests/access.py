@@ -1,4 +1,4 @@
-"""Who may read data requests: everyone who reads their catalogue."""
+"""The access table's rows for data requests, which everyone who reads their catalogue may read."""
 
 from __future__ import annotations
 

@@ -87,12 +87,14 @@ class GridWidget:
     def inputs_of(self, value: object) -> dict[str, list[str]]:
         """Return the inputs that show submitted figures."""
         figures = mapping(value)
-        cells = {PREFIX + key: [str(said)] for key, said in mapping(figures.get("cells")).items() if said is not None}
+        cells = {
+            PREFIX + key: [str(answer)] for key, answer in mapping(figures.get("cells")).items() if answer is not None
+        }
         return cells | {_REST: [text(figures, "rest")], _PROVISIONAL: ["1" if figures.get("provisional") else ""]}
 
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Yield each answer with the name of its cell."""
-        yield from ((self._labels[key], said) for key, said in self._cells(state).items())
+        yield from ((self._labels[key], answer) for key, answer in self._cells(state).items())
         if rest := state.text(_REST):
             yield _("Answer for all empty cells"), rest
         if state.text(_PROVISIONAL):
@@ -120,8 +122,8 @@ class GridWidget:
             state.error = _("Answer at least one cell. If you have no figures, say when you expect them.")
         elif rest and state.text(_SHOWN) not in {"", self.fingerprint}:
             state.error = _("The requested figures have changed since you opened the page. Check them and send again.")
-        elif state.inputs:  # a program that knows no grid sends none of its inputs
-            # The form hands over this value only after its question has been confirmed.
+        elif state.inputs:  # An API client that does not know the grid sends none of its inputs.
+            # The form passes this value on only after its question has been confirmed.
             provisional = bool(state.text(_PROVISIONAL))
             state.value = {"cells": cells, "rest": rest, "provisional": provisional, "confirmed": True}
             try:
@@ -131,14 +133,18 @@ class GridWidget:
                 state.error = own_words(refused)
 
     def _cells(self, state: WidgetState) -> dict[str, str]:
-        return {key: said for key in self._labels if (said := state.text(PREFIX + key).strip())}
+        return {key: answer for key in self._labels if (answer := state.text(PREFIX + key).strip())}
 
     def _questions(self, state: WidgetState, reply: Reply) -> Iterator[tuple[str, str]]:
         read, observations = self._read, observations_of(self._rows, reply, self._request.office)
         changes = recording.preview(
-            read.session, self._request.catalogue, observations.values(), Origin(Channel.REQUEST), actor=SYSTEM,
+            read.session,
+            self._request.catalogue,
+            observations.values(),
+            Origin(Channel.REQUEST),
+            actor=SYSTEM,
             now=read.now,
-        )  # fmt: skip
+        )
         unusual = unusual_answers(read.session, self._rows, reply, changes)
         yield from self._mark(
             state,
@@ -163,18 +169,18 @@ class GridWidget:
     def _mark_problems(self, state: WidgetState, reply: Reply) -> list[tuple[str, str]]:
         """Mark the cells that cannot be read. A mistake in the answer for all empty cells is listed once."""
         cells, label = self._cells(state), _("Answer for all empty cells")
-        notes = {key: str(_PROBLEMS[why]) for key, why in reply.problems.items()}
+        notes = {key: str(_PROBLEMS[problem]) for key, problem in reply.problems.items()}
         entries = zip(notes, self._mark(state, notes), strict=True)
         return list(
             dict(one if key in cells else ("figures-rest", f"{label}: {notes[key]}") for key, one in entries).items()
         )
 
     def _load(self, state: WidgetState, typed: Raw) -> bool:
-        """Fill the inputs from a file, and tell whether the submission ends with that."""
-        file, is_asked = http.files.get(_FILE), _LOAD in typed or any(typed.get(_FILE, ()))
+        """Fill the inputs from a file, and return whether the submission stops there."""
+        file, load_requested = http.files.get(_FILE), _LOAD in typed or any(typed.get(_FILE, ()))
         grids = self.attached_grids() if state.inputs else {}
         new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
-        if not (file or is_asked or new):
+        if not (file or load_requested or new):
             return False
         state.notice = _("No figures were loaded. Your input is still below.")
         if file:
@@ -186,7 +192,7 @@ class GridWidget:
                 state.remarks = [own_words(error)]
         elif new:
             # Without JavaScript, this happens only on sending, when the typed cells may be newer than the file.
-            state.remarks = self._fill(state, new, {} if is_asked else self._cells(state))
+            state.remarks = self._fill(state, new, {} if load_requested else self._cells(state))
             state.inputs[_ATTACHED] = [" ".join(grids)]
         else:
             state.notice = _("No new file was chosen. Your input is still below.")
@@ -196,12 +202,14 @@ class GridWidget:
         names = {row.code: name for table in self.tables for row, name in table.lines}
         return read_workbook(content, self._labels, names)
 
-    def _fill(self, state: WidgetState, files: Sequence[Loaded], kept: Collection[str]) -> Sequence[str]:
-        """Copy the answers of files into the inputs, except the `kept` cells, and return what needs attention."""
-        remarks = [f"{_SKIPPED[why]}: {listed(places)}" for one in files for why, places in one.skipped.items()]
-        if not any(one.cells for one in files):
+    def _fill(self, state: WidgetState, files: Sequence[Loaded], protected: Collection[str]) -> Sequence[str]:
+        """Copy the files' answers into the inputs, except the `protected` cells, and return any warnings."""
+        remarks = [
+            f"{_SKIPPED[problem]}: {listed(places)}" for file in files for problem, places in file.skipped.items()
+        ]
+        if not any(file.cells for file in files):
             return remarks or [_("The answer columns of this file are empty. Save the file and choose it again.")]
-        cells = {PREFIX + key: [said] for one in files for key, said in one.cells.items() if key not in kept}
+        cells = {PREFIX + key: [answer] for file in files for key, answer in file.cells.items() if key not in protected}
         state.inputs |= cells
         state.notice = ngettext(
             "%(num)d cell was filled in from the file. Check it, then send the form.",

@@ -50,11 +50,15 @@ def sheets_of(tables: Sequence[Table]) -> Iterator[Sheet]:
     for table in tables:
         rows = [
             [
-                row.code, name, row.measure.unit, words.period_label(row.last_period, row.kind), row.last,
+                row.code,
+                name,
+                row.measure.unit,
+                words.period_label(row.last_period, row.kind),
+                row.last,
                 *(None if period in row.cells else NOT_ASKED for period in table.periods),
             ]
             for row, name in table.lines
-        ]  # fmt: skip
+        ]
         headings = [*fixed, *(heading(label, period) for period, label in table.periods.items())]
         offered = dict.fromkeys(range(len(fixed), len(headings)), '"{},{}"'.format(_("unchanged"), _("not collected")))
         yield Sheet(table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed)))

@@ -29,7 +29,7 @@ from workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.process_contracts import REQUEST_DATA
 
-_SHOWN: Final = f"v:{VARIABLE}:all:shown"  # tells an empty choice from a form without the widget
+_SHOWN: Final = f"v:{VARIABLE}:all:shown"  # distinguishes an empty choice from a form without the widget
 
 _USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
 
@@ -47,8 +47,8 @@ class ChoiceWidget:
         self.suggestions = suggestions(read.session, catalogue, self.offices)
         self._codes = {canonical(name): code for code, name in self.offices.items()}
         self.by_office: dict[str, list[Suggestion]] = defaultdict(list)
-        for one in self.suggestions:
-            self.by_office[one.office].append(one)
+        for suggestion in self.suggestions:
+            self.by_office[suggestion.office].append(suggestion)
         self.others = self.by_office.pop("", [])
 
     @staticmethod
@@ -58,35 +58,41 @@ class ChoiceWidget:
 
     def defaults(self) -> dict[str, list[str]]:
         """Return the proposed choice."""
-        return {self.name(one.measure.id): [one.office] for one in self.suggestions if one.is_chosen}
+        return {
+            self.name(suggestion.measure.id): [suggestion.office]
+            for suggestion in self.suggestions
+            if suggestion.is_chosen
+        }
 
     def inputs_of(self, value: object) -> dict[str, list[str]]:
         """Return the inputs that show a submitted choice."""
         return {self.name(measure): [str(office)] for measure, office in mapping(value).items()}
 
     def submit(self, state: WidgetState, typed: Raw) -> None:
-        """Read the choice. A program that does not send the widget's inputs requests no measures."""
+        """Read the choice. An API client that omits the widget's inputs requests no measures."""
         if _SHOWN not in typed:
             return
         choice = {}
-        for one, office in self._chosen(state):
-            choice[str(one.measure.id)] = office
+        for suggestion, office in self._chosen(state):
+            choice[str(suggestion.measure.id)] = office
             if office not in self.offices:
-                note = state.notes[self.name(one.measure.id)] = _("Choose an office from the list, or leave it empty.")
-                state.error = f"{one.measure.name}: {note}"
+                note = state.notes[self.name(suggestion.measure.id)] = _(
+                    "Choose an office from the list, or leave it empty."
+                )
+                state.error = f"{suggestion.measure.name}: {note}"
         state.value = choice
 
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Yield each office with its measures."""
         names: dict[str, list[str]] = defaultdict(list)
-        for one, office in self._chosen(state):
-            names[self.offices.get(office, office)].append(one.measure.name)
+        for suggestion, office in self._chosen(state):
+            names[self.offices.get(office, office)].append(suggestion.measure.name)
         yield from ((office, "\n".join(sorted(measures))) for office, measures in names.items())
 
     def _chosen(self, state: WidgetState) -> Iterator[tuple[Suggestion, str]]:
-        for one in self.suggestions:
-            if said := canonical(state.text(self.name(one.measure.id))):
-                yield one, self._codes.get(said, said)
+        for suggestion in self.suggestions:
+            if office := canonical(state.text(self.name(suggestion.measure.id))):
+                yield suggestion, self._codes.get(office, office)
 
 
 def install_panels(panels: Panels) -> None:
@@ -111,8 +117,12 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
-    """Translate the subject of expiry tasks. That of other cases is typed by a user and stays as it is."""
-    return {key: Subject(*map(translated, found)) for key in keys if (found := read_key(key)) and found[0] == SUBJECT}
+    """Translate the subject of expiry tasks. Other cases have a subject typed by a user, which is left as it is."""
+    return {
+        key: Subject(*map(translated, key_parts))
+        for key in keys
+        if (key_parts := read_key(key)) and key_parts[0] == SUBJECT
+    }
 
 
 def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
@@ -129,8 +139,8 @@ def grid_of(read: Reading, task: Task) -> GridWidget | None:
     if request is None:
         return None
     if task.is_offered_to(user.person_id, user.actor.groups):
-        owed = return_of(read.session, task)
-        return GridWidget(read, request, files_of(read.session, owed) if owed else ())
+        data_return = return_of(read.session, task)
+        return GridWidget(read, request, files_of(read.session, data_return) if data_return else ())
     return GridWidget(read, request) if current_access(DataAccess).may_read(request.catalogue) else None
 
 

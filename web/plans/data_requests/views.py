@@ -1,4 +1,4 @@
-"""The list of data requests, what came back for one of them, and its workbook."""
+"""The pages that list data requests, show the reply to one, and download its workbook."""
 
 from __future__ import annotations
 
@@ -39,29 +39,31 @@ def index() -> str:
     """List the requests of a catalogue, newest first."""
     with reading() as read:
         unit = current_catalogue(read)
-        found = recent_requests(read.session, unit, int_cursor("before"))
-        requests, page = cursor_page("before", found, PAGE_SIZE, lambda row: row[0].id)
+        rows = recent_requests(read.session, unit, int_cursor("before"))
+        requests, page = cursor_page("before", rows, PAGE_SIZE, lambda row: row[0].id)
         return render_template("data/requests/index.html", unit=unit, requests=requests, page=page)
 
 
 @blueprint.get("/<int:request_id>")
 @signed_in
 def show(request_id: int) -> str:
-    """Show what came back and what is missing."""
+    """Show a request's answered and missing figures."""
     with reading() as read:
-        asked = _visible(read, request_id)
-        is_open = asked.closed_at is None and asked.task_id is not None
+        data_request = _visible(read, request_id)
+        is_open = data_request.closed_at is None and data_request.task_id is not None
         return render_template(
             "data/requests/show.html",
-            asked=asked,
-            office=get_unit(read.session, asked.office).name_th,
-            tables=tables_of(load_grid(read.session, asked)),
-            answers={key: Answer.stored(text) for key, text in asked.answers.items()},
-            disputed=disputed_numbers(read.session, asked),
+            asked=data_request,
+            office=get_unit(read.session, data_request.office).name_th,
+            tables=tables_of(load_grid(read.session, data_request)),
+            answers={key: Answer.stored(text) for key, text in data_request.answers.items()},
+            disputed=disputed_numbers(read.session, data_request),
             note_text=note_text,
             may_edit=current_access(DataAccess).may_edit,
-            may_record=is_open and asked.plan_key and current_access(DataAccess).may_manage(asked.catalogue),
-            opens_task=is_open and opens_task(read, present_user(), asked.task_id or ""),
+            may_record=is_open
+            and data_request.plan_key
+            and current_access(DataAccess).may_manage(data_request.catalogue),
+            opens_task=is_open and opens_task(read, present_user(), data_request.task_id or ""),
         )
 
 
@@ -70,9 +72,9 @@ def show(request_id: int) -> str:
 def workbook(request_id: int) -> Response:
     """Download the empty grid, to be filled in and loaded into the task."""
     with reading() as read:
-        asked = _visible(read, request_id)
-        content = as_workbook(sheets_of(tables_of(load_grid(read.session, asked))))
-        name = f"{_('Requested figures')} {get_unit(read.session, asked.office).name_th}.xlsx"
+        data_request = _visible(read, request_id)
+        content = as_workbook(sheets_of(tables_of(load_grid(read.session, data_request))))
+        name = f"{_('Requested figures')} {get_unit(read.session, data_request.office).name_th}.xlsx"
     return download(content, name, XLSX, ascii_name=f"data-request-{request_id}.xlsx")
 
 
@@ -83,9 +85,13 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
     if plan_key not in by_plan:
         with reading_at_hand() as read:
             by_plan[plan_key] = {
-                one.office: {"id": one.id, "answered": one.answered, "asked": one.asked}
-                for one, _name in requests_of_plan(read.session, plan_key)
-                if one.answered_at and current_access(DataAccess).may_read(one.catalogue)
+                data_request.office: {
+                    "id": data_request.id,
+                    "answered": data_request.answered,
+                    "asked": data_request.asked,
+                }
+                for data_request, _name in requests_of_plan(read.session, plan_key)
+                if data_request.answered_at and current_access(DataAccess).may_read(data_request.catalogue)
             }
     return by_plan[plan_key].get(office)
 

@@ -1,4 +1,4 @@
-"""The official forms of a plan: beside its editions, the page that checks a paper, its letters, and the versions."""
+"""The pages for a plan's official forms and letters, their verification and their template versions."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from web.plans.documents.views import blueprint
 
 
 def install_panels(panels: Panels) -> None:
-    """Tell above the form of a decision that its papers are still to come, and offer the letters of a task."""
+    """Register the panels that list a task's letters and report that its documents are still being generated."""
     panels.contribute(waiting_slots, order=1, details=[])
     panels.contribute(letters_slots, order=9, details=["documents"])
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""This package's rows of the access table, which state the response that each user gets on each route."""
 
 from __future__ import annotations
 
@@ -37,44 +37,89 @@ ROUTES: Final = (
         "plans",
         Route("GET", "papers.show", _l("The printed forms of an edition"), READ_LINES),
         Route("GET", "papers.progress", _l("Progress of an edition's forms"), READ_LINES),
-        Route("GET", "papers.download", _l("A form of an edition as a file"), READ_LINES,
-              trace=_l("File access is logged.")),
-        Route("POST", "papers.mend", _l("Print the forms again, or continue without them"), (
-            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
-            *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
-            *(one for one in READ_LINES if one.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
-        )),
+        Route(
+            "GET",
+            "papers.download",
+            _l("A form of an edition as a file"),
+            READ_LINES,
+            trace=_l("File access is logged."),
+        ),
+        Route(
+            "POST",
+            "papers.mend",
+            _l("Print the forms again, or continue without them"),
+            (
+                line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+                *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
+                *(row for row in READ_LINES if row.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
+            ),
+        ),
         Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
         Route("GET", "papers.book_progress", _l("Progress of an edition's book"), READ_LINES),
         Route("GET", "papers.letters", _l("The letters and minutes of a plan"), seen_lines(*PLANS)),
-        Route("GET", "papers.letter", _l("A letter of a plan as a file"), (
-            # That of a task which is still open: a draft is its unit's own.
-            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
-            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)),
-        ), trace=_l("It is stored on first request. File access is logged.")),
-        Route("POST", "papers.renew_letter", _l("Regenerate a letter"), (
-            # None is finished in this plan, as its writers are told.
-            Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
-        )),
-        Route("POST", "papers.save_number", _l("Enter the registry's number"), (
-            Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
-        )),
-        Route("POST", "papers.save_letterhead", _l("Change the letterhead of a unit"), (
-            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN), *_OF_OTHERS,
-        )),
+        Route(
+            "GET",
+            "papers.letter",
+            _l("A letter of a plan as a file"),
+            (
+                # The letter of an open task is a draft, which only the plan's own unit reads.
+                line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+                *(
+                    line(target, NOBODY, Answer.UNKNOWN)
+                    for target in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)
+                ),
+            ),
+            trace=_l("It is stored on first request. File access is logged."),
+        ),
+        Route(
+            "POST",
+            "papers.renew_letter",
+            _l("Regenerate a letter"),
+            (
+                # This plan has no finished letter, so its planners get "not found".
+                Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
+                *_OF_OTHERS,
+            ),
+        ),
+        Route(
+            "POST",
+            "papers.save_number",
+            _l("Enter the registry's number"),
+            (
+                Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
+                *_OF_OTHERS,
+            ),
+        ),
+        Route(
+            "POST",
+            "papers.save_letterhead",
+            _l("Change the letterhead of a unit"),
+            (
+                *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN),
+                *_OF_OTHERS,
+            ),
+        ),
         Route("GET", "papers.ask_code", _l("Check a document"), page_lines(EVERYBODY)),
         Route("POST", "papers.check_seal", _l("Check the office seal"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
-        Route("GET", "papers.check", _l("Check a printed form by its code"), (
-            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
-            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
-        )),
+        Route(
+            "GET",
+            "papers.check",
+            _l("Check a printed form by its code"),
+            (
+                line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+                line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+            ),
+        ),
     ),
     *under(
         "administration",
         Route("GET", "papers.index", _l("Form versions"), page_lines(OVERSEERS)),
-        Route("POST", "papers.save", _l("Put a new version of the forms in force"),
-              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
-        Route("POST", "papers.add_font", _l("Add a font file"),
-              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+        Route(
+            "POST",
+            "papers.save",
+            _l("Put a new version of the forms in force"),
+            page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
+        ),
+        Route("POST", "papers.add_font", _l("Add a font file"), page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
     ),
-)  # fmt: skip
+)

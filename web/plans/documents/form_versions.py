@@ -81,112 +81,115 @@ value_kind("line", lambda _read, number: _("line %(number)s", number=number))
 @blueprint.get("/forms")
 @oversees
 def index() -> str:
-    """Show the versions, and a new one that begins as the newest, as another, or as one that waits for approval."""
+    """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
     if (number := request.args.get("asked", type=int)) is None:
         return _page(_beginning(), {})
     with reading() as read:
-        asked = get_change(read.session, number)
-        command = command_of_change(read, asked) if asked.act == "forms" else None
+        change = get_change(read.session, number)
+        command = command_of_change(read, change) if change.act == "forms" else None
         if not isinstance(command, AddFormVersion):
             abort(404)
-        typed = _fields_of(command.template(read.now))
-    return _page(typed | {"asked": str(number)}, {})
+        fields = _fields_of(command.template(read.now))
+    return _page(fields | {"asked": str(number)}, {})
 
 
 def _fields_of(version: Template) -> dict[str, str]:
-    typed = _typed({name: str(getattr(version, name) or "") for name in _FIELDS})
-    return typed | {name: getattr(version, name) or shipped() for name, shipped in _SHIPPED.items()}
+    fields = _typed({name: str(getattr(version, name) or "") for name in _FIELDS})
+    return fields | {name: getattr(version, name) or shipped() for name, shipped in _SHIPPED.items()}
 
 
-def _command(typed: Mapping[str, str]) -> AddFormVersion:
+def _command(fields: Mapping[str, str]) -> AddFormVersion:
     custom = {
-        name: "" if typed[name].strip() == shipped().strip() else typed[name] for name, shipped in _SHIPPED.items()
+        name: "" if fields[name].strip() == shipped().strip() else fields[name] for name, shipped in _SHIPPED.items()
     }
-    first, last = (int(_typed_year(typed[name]) or 0) for name in ("from_year", "to_year"))
+    first, last = (int(_typed_year(fields[name]) or 0) for name in ("from_year", "to_year"))
     return AddFormVersion(
-        typed["unit"],
+        fields["unit"],
         first,
         last or None,
-        typed["digits"],
-        typed["money"],
-        typed["font"],
-        reason=typed["note"],
+        fields["digits"],
+        fields["money"],
+        fields["font"],
+        reason=fields["note"],
         **custom,
     )
 
 
 @converts("papers.save")
-def _from_stored_form(_read: Reading, sent: StoredForm) -> AddFormVersion:
-    return _command(_typed(sent.fields))
+def _from_stored_form(_read: Reading, stored_form: StoredForm) -> AddFormVersion:
+    return _command(_typed(stored_form.fields))
 
 
-def _typed(sent: Mapping[str, str]) -> dict[str, str]:
-    usual = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
+def _typed(submitted: Mapping[str, str]) -> dict[str, str]:
+    defaults = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
     names = (*_FIELDS, "plan", "letter", "asked", "seen")
-    return {name: sent.get(name, usual.get(name, "")).replace("\r\n", "\n") for name in names}
+    return {name: submitted.get(name, defaults.get(name, "")).replace("\r\n", "\n") for name in names}
 
 
 def _beginning() -> dict[str, str]:
     with reading() as read:
-        known = form_versions.versions(read.session)
+        versions = form_versions.versions(read.session)
         year = to_buddhist_year(day_of(read.now).year)
-    asked = request.args.get("from")
-    usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
-    last = next((one for one in known if asked in {None, str(one.id)}), usual)
-    typed = _fields_of(last)
-    if f"[{BOOK}]" not in typed["layout"]:
-        typed["layout"] += shipped_book()
-    return typed | {"note": ""}
+    source_id = request.args.get("from")
+    default = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
+    source = next((version for version in versions if source_id in {None, str(version.id)}), default)
+    fields = _fields_of(source)
+    if f"[{BOOK}]" not in fields["layout"]:
+        fields["layout"] += shipped_book()
+    return fields | {"note": ""}
 
 
 @blueprint.post("/forms")
 @requires_role(ADMINISTRATOR)
 def save() -> Response:
-    """Try a new version, and show a paper in it or put it in force; one that fails names its line."""
-    typed = _typed(request.form)
-    looks_at = next((form for form in SAMPLES if request.form.get("sample") == form), None)
+    """Test a new version, then preview a document with it or put it in force. Errors name the faulty line."""
+    fields = _typed(request.form)
+    sample = next((form for form in SAMPLES if request.form.get("sample") == form), None)
     with reading() as read:
-        if problems := _problems(read, typed, needs_note=looks_at is None):
-            return make_response(_page(typed, problems), 422)
-        command = _command(typed)
+        if problems := _problems(read, fields, needs_note=sample is None):
+            return make_response(_page(fields, problems), 422)
+        command = _command(fields)
         style, day = form_versions.style_of(read.session, command.template(read.now)), day_of(read.now)
     try:
         letters_of(style.letters)
     except NotPrinted as error:
-        return _faulty(typed, "letters", error)
+        return _faulty(fields, "letters", error)
     try:
-        if looks_at is not None:
-            shown = preview(style, looks_at, plan=typed["plan"], kind=LetterKind(typed["letter"]), day=day)
-            return make_response(_page(typed, {"plan": shown}), 422) if isinstance(shown, str) else shown
+        if sample is not None:
+            result = preview(style, sample, plan=fields["plan"], kind=LetterKind(fields["letter"]), day=day)
+            return make_response(_page(fields, {"plan": result}), 422) if isinstance(result, str) else result
         with ONE_AT_A_TIME:
             form_versions.check_prints(style, day)
     except NotPrinted as error:
-        return _faulty(typed, "layout" if error.trouble in OF_LAYOUT else "source", error)
+        return _faulty(fields, "layout" if error.trouble in OF_LAYOUT else "source", error)
     try:
         submit_change(lambda uow: _unless_overtaken(uow, command))
     except FormsChanged as changed:
-        return make_response(_page(typed | {"seen": ""}, {"versions": own_words(changed)}), 409)
+        return make_response(_page(fields | {"seen": ""}, {"versions": own_words(changed)}), 409)
     flash(_("Saved. It applies to editions that are submitted, and tasks that are finished, from now on."), "done")
     return redirect(url_for("papers.index"), code=303)
 
 
 def _unless_overtaken(uow: UnitOfWork, command: AddFormVersion) -> AddFormVersion:
-    """A new version replaces the whole of an earlier one, so its author has to see a colleague's version first."""
+    """Return the command, after checking that its author has seen any version that a colleague added.
+
+    A new version replaces the earlier one entirely.
+    """
     if (seen := request.form.get("seen", type=int)) is not None:
         form_versions.require_seen(uow.session, seen, by=uow.actor.id)
     return command
 
 
-def _faulty(typed: Mapping[str, str], name: str, error: NotPrinted) -> Response:
-    line = "".join(typed[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
-    words = trouble_words(error.trouble, error.said, error.line, of_letters=name == "letters")
-    return make_response(_page(typed, {name: words}, line), 422)
+def _faulty(fields: Mapping[str, str], name: str, error: NotPrinted) -> Response:
+    line = "".join(fields[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
+    message = trouble_words(error.trouble, error.said, error.line, of_letters=name == "letters")
+    return make_response(_page(fields, {name: message}, line), 422)
 
 
 @blueprint.post("/forms/fonts")
 @requires_role(ADMINISTRATOR)
 def add_font() -> Response:
-    """Keep the file of a font, so that a version can name it."""
+    """Store a font file, so that a version can use it."""
     try:
         family = _keep_font()
     except FontRefused as refused:
@@ -196,8 +199,8 @@ def add_font() -> Response:
 
 
 def _keep_font() -> str:
-    sent = request.files.get("file")
-    body = sent.read(form_versions.LARGEST_FONT + 1) if sent is not None else b""
+    upload = request.files.get("file")
+    body = upload.read(form_versions.LARGEST_FONT + 1) if upload is not None else b""
     if not 0 < len(body) <= form_versions.LARGEST_FONT:
         raise FontRefused
     with ONE_AT_A_TIME:
@@ -211,25 +214,32 @@ def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
         code: name for code, name in served_choices(clusters_too=True) if code in provinces() or code in clusters()
     }
     fonts = {name: name for name in form_versions.families(read.session)}
-    looks = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
-    return {"unit": {"": _("the whole country"), **units}, **looks, "plan": plans_to_preview(read), "letter": LETTERS}
-
-
-def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
-    found = {
-        name: _("Choose an item from the list.") for name, known in _choices(read).items() if typed[name] not in known
+    style_choices = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
+    return {
+        "unit": {"": _("the whole country"), **units},
+        **style_choices,
+        "plan": plans_to_preview(read),
+        "letter": LETTERS,
     }
-    first, last = _typed_year(typed["from_year"]), _typed_year(typed["to_year"])
+
+
+def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
+    problems = {
+        name: _("Choose an item from the list.")
+        for name, options in _choices(read).items()
+        if fields[name] not in options
+    }
+    first, last = _typed_year(fields["from_year"]), _typed_year(fields["to_year"])
     if first not in _YEARS:
-        found["from_year"] = _("Enter a fiscal year, such as 2571.")
+        problems["from_year"] = _("Enter a fiscal year, such as 2571.")
     elif last and (last not in _YEARS or last < first):
-        found["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
+        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
     for name in _SHIPPED:
-        if not typed[name].strip() or len(typed[name]) > LONGEST_SOURCE:
-            found[name] = _("A template has between 1 and 100,000 characters.")
-    if needs_note and (problem := reason_problem(typed["note"].strip())):
-        found["note"] = problem
-    return found
+        if not fields[name].strip() or len(fields[name]) > LONGEST_SOURCE:
+            problems[name] = _("A template has between 1 and 100,000 characters.")
+    if needs_note and (problem := reason_problem(fields["note"].strip())):
+        problems["note"] = problem
+    return problems
 
 
 def _typed_year(text: str) -> str:
@@ -244,33 +254,38 @@ def _years(first: object, last: object) -> str:
     return str(_("from the cycles of fiscal year %(year)s", year=first))
 
 
-def _described(one: Template) -> str:
-    said = (
-        area_name(one.unit) if one.unit else _("the whole country"),
-        _years(one.from_year, one.to_year),
-        one.font,
-        _DIGITS[one.digits],
-        _MONEY[one.money],
-        _("with a custom layout") if one.layout else "",
-        _("with custom letters") if one.letters else "",
-        _("with a custom template") if one.source else "",
+def _described(version: Template) -> str:
+    parts = (
+        area_name(version.unit) if version.unit else _("the whole country"),
+        _years(version.from_year, version.to_year),
+        version.font,
+        _DIGITS[version.digits],
+        _MONEY[version.money],
+        _("with a custom layout") if version.layout else "",
+        _("with custom letters") if version.letters else "",
+        _("with a custom template") if version.source else "",
     )
-    return " · ".join(filter(None, map(str, said)))
+    return " · ".join(filter(None, map(str, parts)))
 
 
 def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "") -> str:
     with reading_at_hand() as read:
-        known = form_versions.versions(read.session)
-        names = who_did(read.session, ["forms"], {(one.actor, one.at, one.request_id) for one in known})
-        listed = [(one, _described(one), names.get((one.actor, one.at, one.request_id), one.actor)) for one in known]
-        choices, cycles = _choices(read), form_versions.cycles_held(read.session, known)
+        versions = form_versions.versions(read.session)
+        names = who_did(
+            read.session, ["forms"], {(version.actor, version.at, version.request_id) for version in versions}
+        )
+        listed = [
+            (version, _described(version), names.get((version.actor, version.at, version.request_id), version.actor))
+            for version in versions
+        ]
+        choices, cycles = _choices(read), form_versions.cycles_held(read.session, versions)
     return render_template(
         "papers/index.html",
         versions=listed,
         shipped=SHIPPED,
         choices=choices,
         typed=typed,
-        seen=typed["seen"] or max((version.id for version in known), default=0),
+        seen=typed["seen"] or max((version.id for version in versions), default=0),
         problems=problems,
         faulty=faulty,
         formats=SAMPLES,

@@ -1,4 +1,4 @@
-"""What templates get of letters: beside a task, and on the page of a plan's letters."""
+"""Prepares a plan's letters for display in a task and on the plan's letters page."""
 
 from __future__ import annotations
 
@@ -62,14 +62,14 @@ _RECEIVED: Final = {
     ("provincial-plan", "return_data"): (LetterKind.DATA_REQUEST,),
     OPINING: (LetterKind.INVITATION, LetterKind.AGENDA),
 }
-"""The steps that a letter asks for."""
+"""The letters that the assignee of each of these steps has received."""
 KNOWS_ALL: Final = frozenset({Reader.OWN, Reader.WATCHER})
-"""Who also reads the prints that others have replaced."""
+"""The readers who may also read superseded copies of letters."""
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A letter in a list; `kept` is None until somebody has asked for it."""
+    """A letter in a list. `kept` is its stored copy, which is None until somebody first requests it."""
 
     letter: Occasion
     kept: KeptLetter | None
@@ -77,31 +77,38 @@ class Row:
 
     @property
     def name(self) -> str:
-        """What it is called; that of a body with the number of its meeting."""
+        """The letter's name, with the meeting number if it reports a body's decision."""
         name, decision = str(NAMES[self.letter.kind]), self.letter.decision
-        met = decision.meeting_no if decision is not None else ""
-        return f"{name} · {_('meeting %(number)s', number=met)}" if met else name
+        meeting_number = decision.meeting_no if decision is not None else ""
+        return f"{name} · {_('meeting %(number)s', number=meeting_number)}" if meeting_number else name
 
     def address(self, suffix: str, *, show: bool = False) -> str:
-        """Return that of one of its files."""
-        it = self.letter
-        place = place_of(it.document.plan_key)
-        return url_for("papers.letter", **place, kind=it.kind, suffix=suffix, task=it.task.id, show=1 if show else None)
+        """Return the URL of the letter in one file format."""
+        letter = self.letter
+        url_values = place_of(letter.document.plan_key)
+        return url_for(
+            "papers.letter",
+            **url_values,
+            kind=letter.kind,
+            suffix=suffix,
+            task=letter.task.id,
+            show=1 if show else None,
+        )
 
 
 def my_reader(document: Document) -> Reader:
-    """Return what the signed-in person is to a plan."""
+    """Return the signed-in person's kind of read access to a plan."""
     return reader_of(current_user.actor.capacity, document)
 
 
 def readable_letters(read: Reading, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
-    """Return the letters that the signed-in person reads of a plan that they see."""
-    return [one for one in letters_in(read, document, kind) if reads_letter(my_reader(document), one)]
+    """Return the letters of a visible plan that the signed-in person may read."""
+    return [letter for letter in letters_in(read, document, kind) if reads_letter(my_reader(document), letter)]
 
 
 def letters_slots(read: Reading, task: Task) -> Contribution | None:
-    """The letters in which a task ends, or by which it was asked for."""
-    if slips := [one for one in slips_of(read, task) if reads_letter(my_reader(one.document), one)]:
+    """Return the panel with the letters that a task produces, or that requested the task."""
+    if slips := [letter for letter in slips_of(read, task) if reads_letter(my_reader(letter.document), letter)]:
         return _slots({"rows": _rows(read, slips, ()), "of_plans": True})
     received = _RECEIVED.get((task.process_id, task.element_id), ())
     has_any = received or kinds_at(task.process_id, task.element_id)
@@ -109,15 +116,19 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
     if document is None:
         return None
     if received:
-        sent = [one for one in letters_in(read, document, received[0]) if one.mark and one.at <= task.created_at]
-        found = [replace(one, kind=kind) for one in sent[-1:] for kind in received]
+        sent = [
+            letter for letter in letters_in(read, document, received[0]) if letter.mark and letter.at <= task.created_at
+        ]
+        letters = [replace(letter, kind=kind) for letter in sent[-1:] for kind in received]
     else:
-        found = [one for one in letters_of_task(read, document, task) if reads_letter(my_reader(document), one)]
-    if not found:
+        letters = [
+            letter for letter in letters_of_task(read, document, task) if reads_letter(my_reader(document), letter)
+        ]
+    if not letters:
         return None
-    prints = () if found[0].is_draft or received else prints_of(read.session, document)
+    prints = () if letters[0].is_draft or received else prints_of(read.session, document)
     context = {
-        "rows": _rows(read, found, prints),
+        "rows": _rows(read, letters, prints),
         "is_own": not received,
         "writes": may_draft(current_user, document),
         "page": url_for("papers.letters", **place_of(document.plan_key)),
@@ -137,10 +148,10 @@ def letters_page(
     *,
     refused_number: LetterNumberForm | None = None,
 ) -> str:
-    """Return the page of a plan's letters; its writers have the letterhead there, maybe as a refused `form`."""
-    prints, writes = prints_of(read.session, document), may_draft(current_user, document)
+    """Render a plan's letters page. Planners also get the letterhead form, which is `form` after an error."""
+    prints, may_edit = prints_of(read.session, document), may_draft(current_user, document)
     rows = _rows(read, readable_letters(read, document), prints)
-    stand = {row.kept for row in rows}
+    current_copies = {row.kept for row in rows}
     papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
     number_forms = {row.letter.task.id: LetterNumberForm(row.letter) for row in rows if row.letter.takes_number}
     if refused_number is not None:
@@ -150,13 +161,15 @@ def letters_page(
         document=document,
         place=place_of(document.plan_key),
         rows=rows,
-        replaced=[one for one in prints if one not in stand] if my_reader(document) in KNOWS_ALL else (),
+        replaced=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
+        if my_reader(document) in KNOWS_ALL
+        else (),
         names=NAMES,
         number_forms=number_forms,
-        scans=[one for one in papers if one.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
-        writes=writes,
+        scans=[paper for paper in papers if paper.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
+        writes=may_edit,
         own_certificate=own_certificate(read.session, read.now),
-        today=made_of_today(read.session, document, read.now) if writes else None,
+        today=made_of_today(read.session, document, read.now) if may_edit else None,
         writers=position_title(read.session, drafters_of(document)) if my_reader(document) in KNOWS_ALL else "",
         form=form or LetterheadForm(read, document),
         problems={"emblem": emblem_problem} if emblem_problem else {},
@@ -164,7 +177,7 @@ def letters_page(
 
 
 def answer_letter(document: Document, kind: LetterKind, suffix: str, made: bytes, *, is_draft: bool) -> Response:
-    """Answer a file of a letter, and write down who reads it."""
+    """Send a letter's file and log the access."""
     name = DRAFT * is_draft + file_name(kind, suffix)
     return answer_paper(PlanFile(id=0, document_id=document.id), name, suffix, made)
 

@@ -1,4 +1,4 @@
-"""A unit's writers say what its letters have at their head and foot: address, number, signatory, emblem."""
+"""The route that saves a unit's letterhead: address, number prefix, signatory and emblem."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from workflows.plans.schedule.cycles import plan_key
 @takes_files
 @signed_in
 def save_letterhead(cycle: str, unit: str) -> Response:
-    """Keep it for all letters of the unit from now on."""
+    """Save the letterhead for all future letters of the unit."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):

@@ -1,4 +1,4 @@
-"""The form for what a unit's letters have at their head and foot: address, number, signatory and emblem."""
+"""The form for a unit's letterhead: address, number prefix, signatory and emblem."""
 
 from __future__ import annotations
 

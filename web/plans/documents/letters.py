@@ -1,4 +1,4 @@
-"""The letters and minutes of a plan: their page, their files, and printing one anew."""
+"""The routes that list, download, number and regenerate a plan's letters and minutes."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ blueprint.add_app_template_global(minutes_advice)
 @blueprint.get(_LETTERS)
 @signed_in
 def letters(cycle: str, unit: str) -> str:
-    """List those that the person reads, with the hashes of those that are kept."""
+    """List the letters that the user may read, with the hashes of the stored copies."""
     with reading() as read:
         return letters_page(read, visible_document(read, current_user, plan_key(cycle, unit)))
 
@@ -62,22 +62,24 @@ def letters(cycle: str, unit: str) -> str:
 @blueprint.get(f"{_LETTERS}/<kind>.<suffix>")
 @signed_in
 def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
-    """Answer the letter of a `task`, else the last of its kind; a `print` names one that has been replaced."""
+    """Send the letter of the query's `task`, or the latest of its kind. `print` selects a superseded copy."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if suffix not in SUFFIXES:
             abort(404)
         prints = prints_of(read.session, document)
     if "print" in request.args:
-        wanted = (request.args["print"], kind) if my_reader(document) in KNOWS_ALL else None
-        named = next((one for one in prints if (str(one.id), one.kind) == wanted), None) or abort(404)
-        return _answer_kept(document, named.id, suffix)
+        requested_key = (request.args["print"], kind) if my_reader(document) in KNOWS_ALL else None
+        requested_copy = next(
+            (candidate for candidate in prints if (str(candidate.id), candidate.kind) == requested_key), None
+        ) or abort(404)
+        return _answer_kept(document, requested_copy.id, suffix)
     with reading() as read:
-        it = _asked(read, document, kind, request.args.get("task", ""))
+        occasion = _asked(read, document, kind, request.args.get("task", ""))
     try:
-        if it.is_draft:
-            return _answer_draft(it, suffix)
-        return _answer_kept(document, kept.id if (kept := standing(prints, it)) else _print(it), suffix)
+        if occasion.is_draft:
+            return _answer_draft(occasion, suffix)
+        return _answer_kept(document, stored.id if (stored := standing(prints, occasion)) else _print(occasion), suffix)
     except NotPrinted as error:
         return _failed(document, error)
 
@@ -85,16 +87,16 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
 @blueprint.post(_LETTERS)
 @signed_in
 def renew_letter(cycle: str, unit: str) -> Response:
-    """Print a letter again with today's seal, or also with today's letterhead and version. The old print stays."""
+    """Regenerate a letter with the current seal and, optionally, letterhead and version. The old copy is kept."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):
             raise NotAuthorized
-        it = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
-    if it.is_draft:
+        occasion = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+    if occasion.is_draft:
         abort(404)
     try:
-        _print(it, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form)
+        _print(occasion, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form)
     except NotPrinted as error:
         return _failed(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
@@ -123,55 +125,58 @@ def save_number(cycle: str, unit: str) -> Response:
 
 
 def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasion:
-    found = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
-    return next((one for one in reversed(found) if task_id in {"", one.task.id}), None) or abort(404)
+    occasions = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
+    return next((occasion for occasion in reversed(occasions) if task_id in {"", occasion.task.id}), None) or abort(404)
 
 
-def _answer_draft(it: Occasion, suffix: str) -> Response:
+def _answer_draft(occasion: Occasion, suffix: str) -> Response:
     with reading() as read:
-        order = order_of(read, _as_typed(read, it), site=composition().settings.site_on_paper)
-        if is_signature(it.task, it.document) and are_allowed(read.session, it.document, read.now):
+        order = order_of(read, _as_typed(read, occasion), site=composition().settings.site_on_paper)
+        if is_signature(occasion.task, occasion.document) and are_allowed(read.session, occasion.document, read.now):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
     with ONE_AT_A_TIME:
-        made = order.print(suffix)[0][suffix]
-    return answer_letter(it.document, it.kind, suffix, made, is_draft=order.facts.is_draft)
+        body = order.print(suffix)[0][suffix]
+    return answer_letter(occasion.document, occasion.kind, suffix, body, is_draft=order.facts.is_draft)
 
 
-def _as_typed(read: Reading, it: Occasion) -> Occasion:
-    """Return a draft with what its form holds for whoever does the task; others read no unfinished text."""
-    task, me = read.tasks.get(it.task.id), current_user
-    draft, given = find_draft(read.session, task.id), {}
+def _as_typed(read: Reading, occasion: Occasion) -> Occasion:
+    """Fill a draft letter from the task's form. Only the person who typed unsent input gets to see it."""
+    task, user = read.tasks.get(occasion.task.id), current_user
+    draft, values = find_draft(read.session, task.id), {}
     with suppress(FormSchemaError):
         if (form := read_form(read, task)) is not None:
-            typed = draft.typed if draft is not None and draft.person_id == me.person_id else None
-            if may_draft(me, it.document) and (recorded := composition().panels.inputs(read, task, typed or {})):
+            typed = draft.typed if draft is not None and draft.person_id == user.person_id else None
+            if may_draft(user, occasion.document) and (
+                recorded := composition().panels.inputs(read, task, typed or {})
+            ):
                 typed = {**(typed or {}), **{name: list(texts) for name, texts in recorded.items()}}
-            given = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
-    does_it = task.is_offered_to(me.person_id, me.actor.groups)
-    return replace(it, task=task, given=given, by=me.actor if does_it else None)
+            values = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
+    is_candidate = task.is_offered_to(user.person_id, user.actor.groups)
+    return replace(occasion, task=task, given=values, by=user.actor if is_candidate else None)
 
 
-def _print(it: Occasion, *, replaces: int | None = None, only_seal: bool = False) -> int:
+def _print(occasion: Occasion, *, replaces: int | None = None, only_seal: bool = False) -> int:
+    """Render a letter in all formats, store it, and return the id of the stored copy."""
     site = composition().settings.site_on_paper
     with reading() as read:
         if only_seal:
-            order = resealing_order(read, it, site=site)
+            order = resealing_order(read, occasion, site=site)
         else:
-            order = order_of(read, it, anew=replaces is not None, site=site)
-    sealer = office_seal(composition().engine, composition().settings).sealer() if it.takes_seal else None
+            order = order_of(read, occasion, anew=replaces is not None, site=site)
+    sealer = office_seal(composition().engine, composition().settings).sealer() if occasion.takes_seal else None
     with ONE_AT_A_TIME:
         files, style = order.print(*SUFFIXES, sealer=sealer)
-    return transact(lambda uow: keep_letter(uow, it, files, (style.version, order.letterhead), replaces=replaces))
+    return transact(lambda uow: keep_letter(uow, occasion, files, (style.version, order.letterhead), replaces=replaces))
 
 
-def _answer_kept(document: Document, kept_id: int, suffix: str) -> Response:
+def _answer_kept(document: Document, copy_id: int, suffix: str) -> Response:
     with reading() as read:
-        kept = read.session.get_one(KeptLetter, kept_id)
+        stored = read.session.get_one(KeptLetter, copy_id)
         try:
-            made = bytes_kept(kept, suffix)
+            body = bytes_kept(stored, suffix)
         except SealBroken:
-            return not_as_hashed(kept.hashes[suffix])
-    return answer_letter(document, LetterKind(kept.kind), suffix, made, is_draft=False)
+            return not_as_hashed(stored.hashes[suffix])
+    return answer_letter(document, LetterKind(stored.kind), suffix, body, is_draft=False)
 
 
 def _failed(document: Document, error: NotPrinted) -> Response:

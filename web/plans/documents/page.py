@@ -1,4 +1,4 @@
-"""What templates get of the papers of an edition."""
+"""Prepares an edition's generated documents and their errors for display."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ _TROUBLES: Final[Mapping[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Shelf:
-    """The papers of one file of content; without `printing` they are made when they are asked for."""
+    """The documents generated from one content file. Without a `printing` job, they are made on request."""
 
     cycle: str
     unit: str
@@ -78,58 +78,61 @@ class Shelf:
 
     @property
     def state(self) -> str:
-        """How far they are; empty where no job makes them."""
+        """The state of the print job, or "" if there is none."""
         return self.printing.state if self.printing is not None else ""
 
     @property
     def is_of_cluster(self) -> bool:
-        """Whether its forms are กจ.1 and กจ.1-1."""
+        """Whether the plan is a cluster's, which uses the forms กจ.1 and กจ.1-1."""
         return self.unit in clusters()
 
     @property
     def is_annual(self) -> bool:
-        """Whether they belong to an annual action plan."""
+        """Whether the documents belong to an annual action plan."""
         return is_action_key(self.cycle)
 
     @property
     def is_coming(self) -> bool:
-        """Whether a job has yet to end."""
+        """Whether the print job is unfinished."""
         return self.printing is not None and self.printing.is_coming
 
-    def address(self, page: str = "show", **more: str) -> str:
-        """Return the address of a page about them."""
-        return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **more)  # type: ignore[arg-type]
+    def address(self, page: str = "show", **parameters: str) -> str:
+        """Return the URL of one of the pages about these documents."""
+        return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **parameters)  # type: ignore[arg-type]
 
 
 @once_per_reading
 def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
-    """Return the papers of a file of content."""
+    """Return the generated documents of a content file."""
     printing = next(iter(PRINTINGS.of(session, file_id)), None)
     is_ready = printing is not None and printing.state == PrintState.READY
     return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
 
 
 def troubles_of(job: Job | None) -> list[tuple[str, str]]:
-    """Return each version that has failed in a job, with why."""
-    found = orjson.loads(job.troubles) if job is not None else ()
-    return [(one["version"], trouble_words(one["trouble"], one["said"], one["line"])) for one in found]
+    """Return each template version that failed in a job, with its error message."""
+    failures = orjson.loads(job.troubles) if job is not None else ()
+    return [
+        (failure["version"], trouble_words(failure["trouble"], failure["said"], failure["line"]))
+        for failure in failures
+    ]
 
 
 def trouble_words(trouble: str, said: str, line: int | None, *, of_letters: bool = False) -> str:
-    """Return why a version has failed; what Typst says of a template stays in its words."""
+    """Return the error message for a failed version. Typst's own message is not translated."""
     if trouble in OF_LAYOUT:
         in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
-        where = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
-        return f"{where} {_TROUBLES[trouble]} {said}"
-    where = _("Line %(number)s of the template:", number=line) if line else ""
-    return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble in _WITH_DETAILS else "")))
+        location = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
+        return f"{location} {_TROUBLES[trouble]} {said}"
+    location = _("Line %(number)s of the template:", number=line) if line else ""
+    return " ".join(filter(None, (location, str(_TROUBLES[trouble]), f"({said})" if trouble in _WITH_DETAILS else "")))
 
 
 def waiting_slots(read: Reading, task: Task) -> Contribution | None:
-    """Return the panel of a decision that is not open yet."""
+    """Return the panel for a decision that has to wait until the edition's documents are generated."""
     key = task.business_key or ""
     may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
-    may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # it decides on a draft
+    may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # That step decides on a draft.
     document = find_document(read.session, key) if may_wait else None
     number = sent_last(read.session, document) if document is not None else None
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
@@ -139,5 +142,5 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     printing = next(iter(PRINTINGS.of(read.session, file.id)), None)
     if printing is None or printing.state in SETTLED:
         return None
-    shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
-    return Contribution("papers/slots/waiting.html", {"shelf": shelf})
+    documents = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
+    return Contribution("papers/slots/waiting.html", {"shelf": documents})

@@ -1,4 +1,4 @@
-"""A paper in a version that is not in force yet: of invented content, or of a real plan and then marked as a draft."""
+"""Previews a template version that is not yet in force, with sample content or a real plan marked as a draft."""
 
 from __future__ import annotations
 
@@ -41,18 +41,18 @@ SAMPLES: Final[Mapping[str, str | LazyString]] = {
     f"{_OF_LETTER}pdf": _l("Letter as PDF"),
     f"{_OF_LETTER}docx": _l("Letter as Word"),
 }
-_MOST_PLANS: Final = 300  # of three cycles
+_MOST_PLANS: Final = 300  # enough for three cycles
 
 
 def plans_to_preview(read: Reading) -> dict[str, str]:
     """Return the newest plans that have begun, by their keys."""
     begun = select(Document.plan_key, Document.title).where(Document.opened_at.is_not(None))
-    found = read.session.execute(begun.order_by(Document.cycle_id.desc(), Document.unit).limit(_MOST_PLANS))
-    return {"": _("a sample plan"), **{key: title for key, title in found}}  # noqa: C416 (rows are no pairs to mypy)
+    rows = read.session.execute(begun.order_by(Document.cycle_id.desc(), Document.unit).limit(_MOST_PLANS))
+    return {"": _("a sample plan"), **{key: title for key, title in rows}}  # noqa: C416 (rows are no pairs to mypy)
 
 
 def preview(style: Style, sample: str, *, plan: str, kind: LetterKind, day: dt.date) -> Response | str:
-    """Answer a paper; where a plan has nothing for it, return why.
+    """Return the preview as a download, or an error message if the plan has nothing to preview.
 
     Raises:
         NotPrinted: The version fails.
@@ -62,25 +62,25 @@ def preview(style: Style, sample: str, *, plan: str, kind: LetterKind, day: dt.d
         if plan:
             return _of_letter(style, plan, kind, suffix)
         with ONE_AT_A_TIME:
-            made = printed_letter(suffix, sample_facts(kind, day), style)
+            body = printed_letter(suffix, sample_facts(kind, day), style)
     else:
         form = Format(sample) if sample in set(Format) else BookFormat(sample)
         if plan:
             return _of_content(style, plan, form)
         with ONE_AT_A_TIME:
-            made = form_versions.sample_of(style, day, sealed=True, form=form)
-    return download(made, f"sample.{suffix}", MEDIA_TYPES[suffix])
+            body = form_versions.sample_of(style, day, sealed=True, form=form)
+    return download(body, f"sample.{suffix}", MEDIA_TYPES[suffix])
 
 
 def _of_letter(style: Style, plan: str, kind: LetterKind, suffix: str) -> Response | str:
     with reading() as read:
         document = visible_document(read, current_user, plan)
-        if not (found := readable_letters(read, document, kind)):
+        if not (letters := readable_letters(read, document, kind)):
             return str(_("This plan has no such letter yet. Choose another plan or letter."))
-        order = order_of(read, found[-1], anew=True, site=composition().settings.site_on_paper)
+        order = order_of(read, letters[-1], anew=True, site=composition().settings.site_on_paper)
     with ONE_AT_A_TIME:
-        made = printed_letter(suffix, replace(order.facts, is_draft=True), style)
-    return answer_letter(document, kind, suffix, made, is_draft=True)
+        body = printed_letter(suffix, replace(order.facts, is_draft=True), style)
+    return answer_letter(document, kind, suffix, body, is_draft=True)
 
 
 def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response | str:
@@ -90,14 +90,14 @@ def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response 
         if not sealed:
             return str(_("This plan has not submitted any content that was written here. Choose another plan."))
         file = sealed[-1]
-        real = manuscript_of(read.session, file, site="", now=read.now)
-    tried = replace(real, styles=[style], imprint=replace(real.imprint, code="", address=""))
+        manuscript = manuscript_of(read.session, file, site="", now=read.now)
+    preview_manuscript = replace(manuscript, styles=[style], imprint=replace(manuscript.imprint, code="", address=""))
     with ONE_AT_A_TIME:
         if isinstance(form, Format):
-            name, made = paper_name(document.level, form), tried.print(form)[0]
+            name, body = paper_name(document.level, form), preview_manuscript.print(form)[0]
         else:
-            name, made = (
+            name, body = (
                 form.file_name,
-                tried.print_book(lambda _version, _error: None, files=composition().files)[0][form],
+                preview_manuscript.print_book(lambda _version, _error: None, files=composition().files)[0][form],
             )
-    return answer_paper(file, f"ตัวอย่าง {name}", form.suffix, made)
+    return answer_paper(file, f"ตัวอย่าง {name}", form.suffix, body)

@@ -27,7 +27,7 @@ _WAIT_SECONDS: Final = 3
 @blueprint.get("/check/", strict_slashes=False)
 @public
 def ask_code() -> Response | tuple[str, int]:
-    """Ask for the code; the whole address from the foot of a paper does as well."""
+    """Ask for a document's code. The full URL from the document's footer is accepted too."""
     typed = request.args.get("code", "").strip()
     code = "".join(canonical(typed).rstrip("/").rpartition("/")[2].split())
     if re.fullmatch(r"[0-9A-Za-z]{1,64}", code):
@@ -72,13 +72,13 @@ def largest_checked_file() -> int:
 @blueprint.get("/check/<mark>")
 @public
 def check(mark: str) -> tuple[str, int]:
-    """Tell whose paper bears a code, of which edition, its state, and which body had it last."""
+    """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:
-        found = checked(read.session, canonical(mark).lower())
-        return render_template("papers/check.html", found=found, typed=mark), 200 if found else 404
+        matches = checked(read.session, canonical(mark).lower())
+        return render_template("papers/check.html", found=matches, typed=mark), 200 if matches else 404
 
 
 @blueprint.app_template_filter()
 def paper_code(sha256: str) -> str:
-    """Return the code that the papers of a content bear."""
+    """Return the verification code printed on the documents generated from a content file."""
     return sha256[:CODE]

@@ -1,4 +1,4 @@
-"""The papers of an edition, for whoever may read its content: how far they are, their files, and the ways out."""
+"""The routes for an edition's generated documents: progress, downloads, and recovery from failed printing."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def show(cycle: str, unit: str, file_id: int) -> str:
 @signed_in
 @background
 def progress(cycle: str, unit: str, file_id: int) -> str:
-    """Answer how far they are, to a page that waits for them."""
+    """Render the progress of the print job, for a page that polls it."""
     with reading() as read:
         readable_content(read, cycle, unit, file_id)
         return render_template("papers/progress.html", shelf=shelf_of(read.session, cycle, unit, file_id))
@@ -70,7 +70,7 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
 @blueprint.get(f"{_PAPERS}/<form>")
 @signed_in
 def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
-    """Answer a paper as it was made; of a working copy one that is printed now."""
+    """Send a stored document or, for a working copy, one that is generated now."""
     if form in set(BookFormat):
         return _book(cycle, unit, file_id, BookFormat(form))
     if form == AnnualPaper.BOOK:
@@ -81,25 +81,25 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         abort(404)
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
-        shelf = shelf_of(read.session, cycle, unit, file_id)
-        if shelf.state and not shelf.papers:
-            return redirect(shelf.address(), code=303)
+        documents = shelf_of(read.session, cycle, unit, file_id)
+        if documents.state and not documents.papers:
+            return redirect(documents.address(), code=303)
         try:
             site = composition().settings.site_on_paper
-            found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+            output = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
         except SealBroken:
-            found = None
-    if found is None:
+            output = None
+    if output is None:
         return damaged(file)
     name = file_name(document.level, Format(form), annual=document.is_action_plan)
-    if not isinstance(found, bytes):
+    if not isinstance(output, bytes):
         try:
             with ONE_AT_A_TIME:
-                found = found.print(Format(form))[0]
+                output = output.print(Format(form))[0]
         except NotPrinted as error:
             flash(trouble_words(error.trouble, error.said, error.line), "late")
-            return redirect(shelf.address(), code=303)
-    return answer_paper(file, name, Format(form).suffix, found)
+            return redirect(documents.address(), code=303)
+    return answer_paper(file, name, Format(form).suffix, output)
 
 
 def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response:
@@ -129,37 +129,37 @@ def annual_place(document: Document, number: int | None) -> dict[str, object] | 
 
 
 def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
-    found: bytes | None
+    body: bytes | None
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         try:
             if "print" in request.args:
                 prints = {str(book.id): book for book in _earlier_books(read, file)}
-                found = book_bytes(prints.get(request.args["print"]) or abort(404), form)
-            elif (found := kept_book(read.session, file, form)) is None:
+                body = book_bytes(prints.get(request.args["print"]) or abort(404), form)
+            elif (body := kept_book(read.session, file, form)) is None:
                 return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
         except SealBroken:
-            found = None
-    return damaged(file) if found is None else answer_paper(file, form.file_name, form.suffix, found)
+            body = None
+    return damaged(file) if body is None else answer_paper(file, form.file_name, form.suffix, body)
 
 
-def answer_paper(file: PlanFile, name: str, suffix: str, found: bytes) -> Response:
-    """Answer what was printed of a file, and write down who reads it."""
-    said = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(found).hexdigest()}
+def answer_paper(file: PlanFile, name: str, suffix: str, body: bytes) -> Response:
+    """Send a document generated from a content file, and log the access."""
+    metadata = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(body).hexdigest()}
     return answer_bytes(
-        PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **said),
-        io.BytesIO(found),
-        len(found),
+        PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **metadata),
+        io.BytesIO(body),
+        len(body),
     )
 
 
 @blueprint.post(_PAPERS)
 @signed_in
 def mend(cycle: str, unit: str, file_id: int) -> Response:
-    """Print papers now that have failed or that no worker takes, or let the edition go on without them."""
+    """Print failed or stalled documents in this request, or let the edition continue without them."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        back = shelf_of(read.session, cycle, unit, file_id).address()
+        return_url = shelf_of(read.session, cycle, unit, file_id).address()
     if request.form.get("act") == "waive":
         reason = request.form.get("reason", "").strip()
         if problem := reason_problem(reason):
@@ -170,16 +170,16 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
         transact(lambda uow: print_orders.ask_again(uow, file))
         with ONE_AT_A_TIME:
             Press(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
-    return redirect(back, code=303)
+    return redirect(return_url, code=303)
 
 
 @blueprint.post(f"{_PAPERS}/book")
 @signed_in
 def ask_book(cycle: str, unit: str, file_id: int) -> Response:
-    """Order the plan book; one that no worker takes can be printed at once."""
+    """Queue the plan book for printing, or print it in this request if no worker picks it up."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        back = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
+        return_url = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
     if request.form.get("act") == "now":
         with ONE_AT_A_TIME:
             app = composition()
@@ -187,23 +187,23 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
             Bindery(app.engine, site=app.settings.site_on_paper, files=app.files, seal=seal).print_due(file_id)
     else:
         transact(lambda uow: ask_for_book(uow, file))
-    return redirect(back, code=303)
+    return redirect(return_url, code=303)
 
 
 @blueprint.get(f"{_PAPERS}/book/progress")
 @signed_in
 @background
 def book_progress(cycle: str, unit: str, file_id: int) -> str:
-    """Answer how far the plan book is, to a page that waits for it."""
+    """Render the progress of the plan book, for a page that polls it."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        shelf, book = shelf_of(read.session, cycle, unit, file_id), book_beside(read.session, file)
-        return render_template("papers/_book.html", shelf=shelf, book=book, content=file)
+        documents, book = shelf_of(read.session, cycle, unit, file_id), book_beside(read.session, file)
+        return render_template("papers/_book.html", shelf=documents, book=book, content=file)
 
 
 @blueprint.app_template_global()
 def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
-    """Return what the row of a listed file of content says of its papers."""
+    """Return the generated documents to show next to a listed content file."""
     with reading_at_hand() as read:
         return shelf_of(read.session, cycle, unit, file_id)
 
@@ -218,7 +218,7 @@ def book_of_file(file_id: int) -> BookPrinting | None:
 
 @blueprint.app_template_global()
 def book_can_be_sealed(file_id: int) -> bool:
-    """Tell whether printing a book again would give it the present office seal."""
+    """Return whether printing a book again would give it the current office seal."""
     with reading_at_hand() as read:
         file = read.session.get(PlanFile, file_id)
         return file is not None and can_be_sealed(read.session, file, current_user.actor, read.now)

@@ -42,8 +42,8 @@ def value_url(measure_id: int, cited: Citation) -> str:
             revision=cited.version,
             _anchor="calculated",
         )
-    which = {"series": cited.series, "period": cited.period, "version": cited.version}
-    return url_for("data.measure", measure_id=measure_id, **which)  # type: ignore[arg-type]
+    parameters = {"series": cited.series, "period": cited.period, "version": cited.version}
+    return url_for("data.measure", measure_id=measure_id, **parameters)  # type: ignore[arg-type]
 
 
 def baseline_url(unit: str, body: Indicator) -> str:
@@ -56,23 +56,23 @@ def baseline_url(unit: str, body: Indicator) -> str:
         return value_url(body.measure.id, body.citation) if _may_read(body.measure.catalogue) else ""
     if body.measure or body.baseline is None or not _may_read(unit):
         return ""
-    known: dict[tuple[str, str], dict[str, set[int]]] = g.setdefault("series_by_name", {})
+    cached: dict[tuple[str, str], dict[str, set[int]]] = g.setdefault("series_by_name", {})
     with reading_at_hand() as read:
-        if (where := (unit, body.area or unit)) not in known:
-            known[where] = series_by_name(read.session, *where)
-        found = equal_value(read.session, known[where], body)
-        return value_url(found.measure.id, found.citation) if found else ""
+        if (cache_key := (unit, body.area or unit)) not in cached:
+            cached[cache_key] = series_by_name(read.session, *cache_key)
+        match = equal_value(read.session, cached[cache_key], body)
+        return value_url(match.measure.id, match.citation) if match else ""
 
 
 def baseline_update(content: Content, finding: Finding) -> CatalogueValue | None:
     """Return the value that would fix a finding of a working copy, if the person may see it."""
     if finding.code not in OF_CITATIONS:
         return None
-    known: dict[Content, Updates] = g.setdefault("baseline_updates", {})
-    if content not in known:
+    cached: dict[Content, Updates] = g.setdefault("baseline_updates", {})
+    if content not in cached:
         with reading_at_hand() as read:
-            known[content] = baseline_updates(read.session, content)
-    value = known[content].get(Finding(finding.code, finding.uid, finding.field, finding.text))
+            cached[content] = baseline_updates(read.session, content)
+    value = cached[content].get(Finding(finding.code, finding.uid, finding.field, finding.text))
     return value if value and _may_read(value.measure.catalogue) else None
 
 

@@ -64,18 +64,18 @@ def place_name(block: Block, row: Axis | None = None, column: Axis | None = None
 def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[tuple[str, Difference]]:
     """Yield the differences between two versions of a chapter, each with a title that says where it is."""
     for change in block_changes(old, new):
-        for one in change.differences:
+        for difference in change.differences:
             if change.block.kind not in TEXT_KINDS:
-                place = place_name(change.block, one.row, one.column)
+                place = place_name(change.block, difference.row, difference.column)
             elif change.is_removed:
                 place = _("Paragraph %(number)s, as it was", number=change.position)
             else:
                 place = _("Paragraph %(number)s", number=change.position)
-            title = place if one.aspect == "text" else f"{place} · {_aspect_name(one.aspect)}"
-            before, after = (" ".join(image.sha256[:SHORT_HASH] for image in side) for side in one.images)
-            if one.aspect == "view":
-                before, after = (str(LIVE_VIEWS.get(view, view)) for view in (one.old, one.new))
-            yield title, one._replace(old=before, new=after) if before != after else one
+            title = place if difference.aspect == "text" else f"{place} · {_aspect_name(difference.aspect)}"
+            before, after = (" ".join(image.sha256[:SHORT_HASH] for image in side) for side in difference.images)
+            if difference.aspect == "view":
+                before, after = (str(LIVE_VIEWS.get(view, view)) for view in (difference.old, difference.new))
+            yield title, difference._replace(old=before, new=after) if before != after else difference
 
 
 def _named(number: str, axis: Axis) -> str:
@@ -84,8 +84,13 @@ def _named(number: str, axis: Axis) -> str:
 
 def _aspect_name(aspect: str) -> str:
     names = {
-        "footnote": _("Footnotes"), "link": _("Link address"), "caption": _("Caption"), "image": _("Image file"),
-        "alt": _("Alternative text"), "source": _("Source"), "span": _("Merged rows × columns"),
+        "footnote": _("Footnotes"),
+        "link": _("Link address"),
+        "caption": _("Caption"),
+        "image": _("Image file"),
+        "alt": _("Alternative text"),
+        "source": _("Source"),
+        "span": _("Merged rows × columns"),
         "view": _("Kind of chart or table"),
-    }  # fmt: skip
+    }
     return str(names[aspect])

@@ -30,9 +30,10 @@ from workflows.plans.states import EditionState
 
 def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:
     """Return the indicators that link to a measure or have its name and unit, the newest plan first."""
-    found = _indicators(read, measure.catalogue, {measure.id: name_keys(read.session, measure)})
+    indicators = _indicators(read, measure.catalogue, {measure.id: name_keys(read.session, measure)})
     return [
-        _use(plan, edition, file, item, _series_id(read, measure, item.body)) for plan, edition, file, item in found
+        _use(plan, edition, file, indicator, _series_id(read, measure, indicator.body))
+        for plan, edition, file, indicator in indicators
     ]
 
 
@@ -41,9 +42,9 @@ def citing_uses(
 ) -> list[MeasureUse]:
     """Return the indicators whose baseline cites one of these values, each given as series, period and number."""
     return [
-        _use(plan, edition, file, item, cited.series)
-        for plan, edition, file, item in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
-        if (cited := item.body.citation) and rests_on(read.session, cited, values)
+        _use(plan, edition, file, indicator, cited.series)
+        for plan, edition, file, indicator in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
+        if (cited := indicator.body.citation) and rests_on(read.session, cited, values)
     ]
 
 
@@ -55,8 +56,8 @@ def _indicators(
             for edition, file in readable_among(read, visible(read, current_user, document), contents)[-1:]:
                 for measure_id, names in names_by_measure.items():
                     own_names = names if document.unit == catalogue else ()
-                    for item in indicators_using(read.session, edition, file, measure_id, own_names):
-                        yield document, edition, file, item
+                    for indicator in indicators_using(read.session, edition, file, measure_id, own_names):
+                        yield document, edition, file, indicator
         except (PlanNotFound, SealBroken):  # the plan's own page reports a damaged file
             continue
 
@@ -65,25 +66,27 @@ def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
     if body.measure:
         return None if body.measure.calculation else body.measure.series
     area = body.area or measure.catalogue
-    found = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
-    return next((one.id for one in found if one.area == area and not parts_named(one.dimensions)), None)
+    candidates = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
+    return next(
+        (series.id for series in candidates if series.area == area and not parts_named(series.dimensions)), None
+    )
 
 
 def _use(
-    document: Document, edition: Edition, file: PlanFile, item: Item[Indicator], series_id: int | None
+    document: Document, edition: Edition, file: PlanFile, indicator: Item[Indicator], series_id: int | None
 ) -> MeasureUse:
-    is_draft, base = edition.state == EditionState.DRAFT, item.body.baseline
-    place = place_of(document.plan_key)
+    is_draft, base = edition.state == EditionState.DRAFT, indicator.body.baseline
+    url_values = place_of(document.plan_key)
     return MeasureUse(
         plan_title=translated(document.title),
-        indicator=name_of(item),
-        url=url_for("writing.part", uid=item.uid, **place)
+        indicator=name_of(indicator),
+        url=url_for("writing.part", uid=indicator.uid, **url_values)
         if is_draft
-        else url_for("plans.content.show", file_id=file.id, to=item.uid, **place),
+        else url_for("plans.content.show", file_id=file.id, to=indicator.uid, **url_values),
         is_draft=is_draft,
         edition=edition.number,
         series_id=series_id,
-        targets={one.year: one.target for one in item.body.values if one.target is not None},
+        targets={yearly.year: yearly.target for yearly in indicator.body.values if yearly.target is not None},
         baseline=base.value if base else None,
         baseline_period=baseline_period(base) if base else "",
     )

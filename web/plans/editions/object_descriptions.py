@@ -1,4 +1,4 @@
-"""One object of a plan in words: all that it says, each fact under its heading."""
+"""Describes a plan's content objects as labelled facts and figures."""
 
 from __future__ import annotations
 
@@ -69,26 +69,26 @@ _STAGES: Final[Mapping[Stage, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """An object as the page shows it."""
+    """A content object prepared for display."""
 
     uid: str
     kind: str
     name: str
-    above: str  # the name of its parent; empty directly in the plan
-    satang: int | None  # of a set or a project
-    unread: int  # amounts that it leaves out
+    above: str  # the parent's name; empty for a top-level object
+    satang: int | None  # the budget of a project or project set
+    unread: int  # unreadable amounts, which `satang` omits
     facts: Sequence[_Fact]
-    figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # under a heading, year by year
+    figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # a heading with its values by year
     blocks: Sequence[Block]
-    parts: Sequence[Told]  # of a project
-    unit: str = ""  # of the plan
+    parts: Sequence[Told]  # a project's activities and indicators
+    unit: str = ""  # the plan's unit
     indicator: Indicator | None = None
-    book: Content | None = None  # through which a chapter's tables and figures are numbered
+    book: Content | None = None  # the content across which a chapter's tables and figures are numbered
     evidence: Sequence[Evidence] = ()
 
 
 def only_typed(name: str) -> str:
-    """Return a name that leads to nothing in the plan, marked so."""
+    """Label a free-text name that matches no object in the plan."""
     return str(_("%(name)s (unmatched name)", name=name))
 
 
@@ -101,14 +101,14 @@ def name_of(item: Item[Body], content: Content | None = None) -> str:
 
 
 def origin_words(origin: Origin) -> str:
-    """Return from whose plan, and which edition of it, an object was copied."""
-    cycle, _sign, unit = origin.plan.partition("/")
-    which = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
-    return _joined(area_name(unit), _cycle_name(cycle), which)
+    """Describe the plan and edition from which an object was copied."""
+    cycle, _slash, unit = origin.plan.partition("/")
+    source = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
+    return _joined(area_name(unit), _cycle_name(cycle), source)
 
 
 def _cycle_name(code: str) -> str:
-    """Return what a cycle is called; a request asks once, however many copies it shows. Commands speak in codes."""
+    """Return a cycle's name, cached for the request. Outside a request, as in CLI commands, return its code."""
     if not has_request_context():
         return code
     names: dict[str, str] = g.setdefault("cycle_names", {})
@@ -125,14 +125,14 @@ def province_words(areas: Iterable[str]) -> str:
 
 
 def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
-    """Return all that an object says; a project with its activities and indicators."""
-    body, above = item.body, content.above(item)
+    """Describe an object fully. A project's description includes its activities and indicators."""
+    body, parent = item.body, content.above(item)
     parts = content.within(item.uid)[1:] if with_parts and isinstance(body, Project) else ()
     return Told(
         uid=item.uid,
         kind=str(KINDS[body.kind]),
         name=name_of(item, content),
-        above=name_of(above, content) if above is not None else "",
+        above=name_of(parent, content) if parent is not None else "",
         satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
         unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
         facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
@@ -142,7 +142,7 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
             if years
         ],
         blocks=body.blocks if isinstance(body, Section) else (),
-        parts=[told(content, one) for one in parts],
+        parts=[told(content, part) for part in parts],
         unit=content.frame.unit,
         book=content,
         evidence=request_of(body).evidence if isinstance(body, Project) else (),
@@ -151,14 +151,18 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
 
 
 def said_by(content: Content, body: Body) -> list[str]:
-    """Return all that an object says, a fact or a paragraph a line."""
-    item, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
-    facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
+    """Describe an object as plain text, with one line for each fact or paragraph."""
+    content_object, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
+    facts = [
+        (_("Name"), body.name),
+        *_own(body),
+        *_of_any(Content(content.frame, [content_object, *linked]), content_object),
+    ]
     for title, years in figures_of(body):
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
     if isinstance(body, Project) and (order := request_of(body).order):
         facts.append((_("Sort key in the ranking"), str(order)))
-    facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
+    facts += [(_("dismissed"), answer.reason or "✓") for answer in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
     return [
         *(f"{title}: {text}" for title, text in facts if text),
@@ -188,8 +192,8 @@ def _own(body: Body) -> Iterator[_Fact]:
             yield _("Envelope (baht)"), format_baht(body.envelope)
     if isinstance(body, Project | Activity):
         yield _("Project location"), _places(body.places)
-        yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
-        yield _("Participating offices"), _offices(one for one in body.parties if one.part is not Part.LEADS)
+        yield _("Office in charge"), _offices(party for party in body.parties if party.part is Part.LEADS)
+        yield _("Participating offices"), _offices(party for party in body.parties if party.part is not Part.LEADS)
 
 
 def _of_indicator(body: Indicator) -> Iterator[_Fact]:
@@ -219,42 +223,49 @@ def _of_project(body: Project) -> Iterator[_Fact]:
     yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
 
 
-def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
-    body, above = item.body, content.above(item)
+def _of_any(content: Content, content_object: Item[Body]) -> Iterator[_Fact]:
+    body, parent = content_object.body, content.above(content_object)
     if isinstance(body, Project):
-        yield _("Provinces that it serves"), province_words(provinces_served(content, item.uid))
-    came_with = above.derived_from.plan if above is not None and above.derived_from is not None else None
-    if item.derived_from is not None and item.derived_from.plan != came_with:
-        yield _("Copied from"), origin_words(item.derived_from)
+        yield _("Provinces that it serves"), province_words(provinces_served(content, content_object.uid))
+    parent_origin = parent.derived_from.plan if parent is not None and parent.derived_from is not None else None
+    if content_object.derived_from is not None and content_object.derived_from.plan != parent_origin:
+        yield _("Copied from"), origin_words(content_object.derived_from)
     for link in body.links:
         linked = content.linked(link)
         yield KINDS[link.kind], _joined(name_of(linked) if linked is not None else link.typed, link.reason)
-    for one in body.alignments:
-        its = shipped_trees().get(one.tree)
-        node = its.nodes.get(one.node) if its else None
-        named = one.tree, f"{one.node} {one.name}".strip()
-        if its and node and one.name in {"", node.name}:
-            named = its.version.title, f"{node.code} {node.name}"
-        yield _("Alignment with higher-level plans"), _joined(*named, one.judgement, one.reason)
+    for alignment in body.alignments:
+        tree = shipped_trees().get(alignment.tree)
+        node = tree.nodes.get(alignment.node) if tree else None
+        goal_names = alignment.tree, f"{alignment.node} {alignment.name}".strip()
+        if tree and node and alignment.name in {"", node.name}:
+            goal_names = tree.version.title, f"{node.code} {node.name}"
+        yield _("Alignment with higher-level plans"), _joined(*goal_names, alignment.judgement, alignment.reason)
     for code in body.codes:
         since = _("since %(date)s", date=short_date(code.since)) if code.since else ""
         yield _("Code"), _joined(SCHEMES.get(code.scheme, code.scheme), code.value, since)
-    yield from ((_("%(field)s, as typed", field=field_title(one.field)), one.text) for one in body.typed)
+    yield from (
+        (_("%(field)s, as typed", field=field_title(typed_value.field)), typed_value.text) for typed_value in body.typed
+    )
 
 
 def figures_of(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, str]]]]:
-    """Yield the figures of an object under their headings: by year each value, money in baht, and how it is written."""
+    """Yield each heading with the object's figures by year, as a number and as text. Money is in baht."""
     if isinstance(body, Indicator):
-        aims = [(one.year, one.target) for one in body.values if one.target is not None]
-        yield _("Target values"), {year: (value, _figure(value)) for year, value in aims}
-        reached = [(one.year, one.actual, one.provisional) for one in body.values if one.actual is not None]
-        yield _("Actual values"), {year: (value, _figure(value, provisional=mark)) for year, value, mark in reached}
+        targets = [(yearly.year, yearly.target) for yearly in body.values if yearly.target is not None]
+        yield _("Target values"), {year: (value, _figure(value)) for year, value in targets}
+        actuals = [
+            (yearly.year, yearly.actual, yearly.provisional) for yearly in body.values if yearly.actual is not None
+        ]
+        yield (
+            _("Actual values"),
+            {year: (value, _figure(value, provisional=is_provisional)) for year, value, is_provisional in actuals},
+        )
     if isinstance(body, Activity):
         sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
         for amount in body.money:
             sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
-        for title, of_years in sums.items():
-            yield title, {year: (to_baht(satang), format_baht(satang)) for year, satang in sorted(of_years.items())}
+        for title, by_year in sums.items():
+            yield title, {year: (to_baht(satang), format_baht(satang)) for year, satang in sorted(by_year.items())}
 
 
 def _figure(value: Decimal, *, provisional: bool = False) -> str:
@@ -262,11 +273,11 @@ def _figure(value: Decimal, *, provisional: bool = False) -> str:
 
 
 def _places(places: Iterable[Place | None]) -> str:
-    return "\n".join(one.text or full_name(one.area or "") for one in places if one is not None)
+    return "\n".join(place.text or full_name(place.area or "") for place in places if place is not None)
 
 
 def _offices(parties: Iterable[Party]) -> str:
-    return "\n".join(one.name or one.unit or "" for one in parties)
+    return "\n".join(party.name or party.unit or "" for party in parties)
 
 
 def _joined(*texts: str) -> str:

@@ -1,4 +1,4 @@
-"""What the page of an edition's content gets: sums, objects and findings, each long list a page at a time."""
+"""Builds the totals, objects and findings for the page of an edition's content, with long lists paginated."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
     "projects": (_l("Projects"), (Kind.PROJECT_SET, Kind.PROJECT)),
     "data": (_l("Indicator library"), (Kind.INDICATOR,)),
 }
-"""By the word of the address: the title, and what stands there directly in the plan."""
+"""For each list's query parameter, its title and the kinds of top-level object that it contains."""
 _PAGED: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")
 _FIRST: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
-"""What makes the sums doubtful."""
+"""The findings that make the totals doubtful. They are listed first."""
 _ORDER: Final = tuple(dict.fromkeys((*_FIRST, *ON_THE_TOTAL, *Gap)))
 
 
 @dataclass(frozen=True)
 class Listed(Generic[T]):
-    """One page of a list, with its lines."""
+    """One page of a list, with its entries."""
 
     page: Page
     lines: Sequence[T]
@@ -50,30 +50,30 @@ class Listed(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A finding in words, and the way to its object."""
+    """A finding with its description and a link to its object."""
 
     finding: Finding
     content: Content
 
     @property
     def name(self) -> str:
-        """What its object is called."""
+        """The name of the finding's object."""
         return name_of(self.content.items[self.finding.uid], self.content)
 
     @property
     def words(self) -> str:
-        """What is wrong."""
+        """The description of the problem."""
         return gap_words(self.finding)
 
     @property
     def address(self) -> str:
-        """Where its object stands."""
+        """The URL of the object on the content page."""
         return _address(*_places(self.content)[self.finding.uid], f"object-{self.finding.uid}")
 
 
 @dataclass(frozen=True, slots=True)
 class ContentPage:
-    """All that the page shows of the content."""
+    """The data for the page of an edition's content."""
 
     projects: int
     satang: int
@@ -83,19 +83,21 @@ class ContentPage:
     by_source: Listed[tuple[str | None, int]] | None
     lists: Sequence[tuple[LazyString, Listed[Told]]]
     findings: Sequence[Found]
-    of_kind: Listed[Found] | None  # those that the address asks for
+    of_kind: Listed[Found] | None  # the findings that the `kind` parameter selects
     doubts: int  # findings that make the sums doubtful
 
 
-def page_of(content: Content, found: Sequence[Finding]) -> ContentPage:
-    """Return the page that the address asks for."""
+def page_of(content: Content, all_findings: Sequence[Finding]) -> ContentPage:
+    """Build the content page for the current request's query parameters."""
     lists: list[tuple[LazyString, Listed[Told]]] = []
     for name, (title, kinds) in _LISTS.items():
-        if items := _entries(content, kinds):
-            part = _listed(name, items)
-            lists.append((title, Listed(part.page, [told(content, one) for one in part.lines])))
-    findings = sorted(found, key=lambda one: _ORDER.index(one.code))
-    of_kind = [Found(one, content) for one in findings if request.args.get("kind") in {one.code, one.cause}]
+        if entries := _entries(content, kinds):
+            paged = _listed(name, entries)
+            lists.append((title, Listed(paged.page, [told(content, entry) for entry in paged.lines])))
+    findings = sorted(all_findings, key=lambda finding: _ORDER.index(finding.code))
+    of_kind = [
+        Found(finding, content) for finding in findings if request.args.get("kind") in {finding.code, finding.cause}
+    ]
     money = dict.fromkeys(content.frame.years, 0) | content.money()
     return ContentPage(
         projects=len(content.every(Project)),
@@ -105,50 +107,52 @@ def page_of(content: Content, found: Sequence[Finding]) -> ContentPage:
         by_issue=_shares("by_issue", money_by_issues(content, only_typed)),
         by_source=_shares("by_source", money_by_source(content)),
         lists=lists,
-        findings=[Found(one, content) for one in findings],
+        findings=[Found(finding, content) for finding in findings],
         of_kind=_listed("findings", of_kind) if of_kind else None,
         doubts=sum(
-            one.code in _FIRST and one.field.partition(".")[0] in {"money", "total", "name"} for one in findings
+            finding.code in _FIRST and finding.field.partition(".")[0] in {"money", "total", "name"}
+            for finding in findings
         ),
     )
 
 
 def address_in(content: Content, file_id: int, uid: str) -> str:
-    """Return where an object stands on the page of a file of content."""
+    """Return the URL of an object on the page of a content file."""
     name, page = _places(content)[uid]
-    asked = place_of(content.frame.plan) | ({name: page} if page > 1 else {})
-    return url_for("plans.content.show", file_id=file_id, _anchor=f"object-{uid}", **asked)
+    parameters = place_of(content.frame.plan) | ({name: page} if page > 1 else {})
+    return url_for("plans.content.show", file_id=file_id, _anchor=f"object-{uid}", **parameters)
 
 
 @lru_cache(maxsize=1)
 def _places(content: Content) -> Mapping[str, tuple[str, int]]:
     """Return the list and the page of each object."""
     return {
-        one.uid: (name, number // PAGE_SIZE + 1)
+        part.uid: (name, number // PAGE_SIZE + 1)
         for name, (_title, kinds) in _LISTS.items()
-        for number, item in enumerate(_entries(content, kinds))
-        for one in (content.within(item.uid) if isinstance(item.body, Project) else [item])
+        for number, entry in enumerate(_entries(content, kinds))
+        for part in (content.within(entry.uid) if isinstance(entry.body, Project) else [entry])
     }
 
 
 def _entries(content: Content, kinds: Sequence[Kind]) -> list[Item[Body]]:
     """Return the objects of a list in the order of the plan; a project is one entry with all its parts."""
-    tops = (one for one in content.parts(None, Body) if one.body.kind in kinds)
-    items = [one for top in tops for one in content.within(top.uid)]
-    return [one for one in items if one.body.kind in kinds] if Kind.PROJECT in kinds else items
+    roots = (part for part in content.parts(None, Body) if part.body.kind in kinds)
+    objects = [part for root in roots for part in content.within(root.uid)]
+    return [part for part in objects if part.body.kind in kinds] if Kind.PROJECT in kinds else objects
 
 
-def _listed(name: str, lines: Sequence[T]) -> Listed[T]:
-    part = offset_page(name, len(lines))
-    return Listed(part, part.slice(lines))
+def _listed(name: str, entries: Sequence[T]) -> Listed[T]:
+    pagination = offset_page(name, len(entries))
+    return Listed(pagination, pagination.slice(entries))
 
 
 def _shares(name: str, sums: Sequence[tuple[str | None, int]]) -> Listed[tuple[str | None, int]] | None:
-    return _listed(name, sums) if any(of is not None for of, _satang in sums) else None
+    """Paginate a budget breakdown, or return None if no amount belongs to a named group."""
+    return _listed(name, sums) if any(group is not None for group, _satang in sums) else None
 
 
 def _address(name: str, page: int, anchor: str) -> str:
-    asked = {one: request.args[one] for one in _PAGED if one in request.args}
-    if asked.get(name, "1") == str(page):
+    parameters = {key: request.args[key] for key in _PAGED if key in request.args}
+    if parameters.get(name, "1") == str(page):
         return f"#{anchor}"
-    return url_for("plans.content.show", _anchor=anchor, **{**(request.view_args or {}), **asked, name: page})
+    return url_for("plans.content.show", _anchor=anchor, **{**(request.view_args or {}), **parameters, name: page})

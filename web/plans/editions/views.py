@@ -1,4 +1,4 @@
-"""The content of an edition as a page to read, for whoever may download its file."""
+"""The page that shows an edition's content to users who may download its content file."""
 
 from __future__ import annotations
 
@@ -39,34 +39,34 @@ contents.add_app_template_global(value_url)
 @contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
 @signed_in
 def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
-    """Show what the file holds, once it is written down who reads it; turning its pages is no reading of its own."""
+    """Log the access and show the content. Paging counts as part of the same access."""
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            written = bytes_of(read.session, file)
-            content, findings = examined(read.session, file, written)
+            content_bytes = bytes_of(read.session, file)
+            content, findings = examined(read.session, file, content_bytes)
         except SealBroken:
             return damaged(file)
     if request.args.get("part") == "archive":
         write_down(file, ReadingWay.SAVED, goes_on=False)
-        return send_archive(written, f"{cycle}-{unit}-{edition.number}.zip")
+        return send_archive(content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
     if (uid := request.args.get("to", "")) in content.items:
         return redirect(address_in(content, file_id, uid))
-    about = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
+    context = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if request.args.get("part") == "chapters":
         return make_response(
-            render_template("plans/chapters.html", chapters=list(numbered(content)), book=content, **about)
+            render_template("plans/chapters.html", chapters=list(numbered(content)), book=content, **context)
         )
-    about["has_images"] = bool(hashes_in(written.decode()))
-    about["content"] = content
-    page = page_of(content, [one for one in findings if one.is_reported])
-    return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **about))
+    context["has_images"] = bool(hashes_in(content_bytes.decode()))
+    context["content"] = content
+    page = page_of(content, [finding for finding in findings if finding.is_reported])
+    return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **context))
 
 
 @contents.app_template_global()
 def content_totals(file_id: int, sha256: str) -> Totals | None:
-    """Return what the row of a listed file says of the content in it."""
+    """Return the totals to show next to a listed content file."""
     with reading_at_hand() as read:
         return totals_of(read.session, file_id, sha256)

@@ -28,7 +28,7 @@ from workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER
 
 
 class IssueForm(Form):
-    """What to send, and with which letter."""
+    """Asks which data to send, and for the number and date of the covering letter."""
 
     contents = Choice[str](_l("What to send"), radio=True)
     document_number = Text(
@@ -62,8 +62,8 @@ class SealedFileField(FileField):
     def receive(self) -> None:
         super().receive()
         if self.value is not None and self.verified is None and not self.error:
-            with composition().files.open(self.value.stored.sha256) as kept:
-                self._verify(kept.read())
+            with composition().files.open(self.value.stored.sha256) as stream:
+                self._verify(stream.read())
 
     @override
     def store(self, upload: FileStorage) -> None:
@@ -82,7 +82,7 @@ class SealedFileField(FileField):
 
 
 class ImportForm(ApprovalForm):
-    """The file. It is sent once for the preview, and again by reference for confirmation."""
+    """Receives a sealed file. It is uploaded once for the preview, and then confirmed by reference."""
 
     previewed = Button()
 

@@ -10,7 +10,7 @@ from workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:
-    """Return what a file carries."""
+    """Return the label for a sealed file's contents."""
     if kind == PackageKind.EDITION:
         return str(_("Edition %(number)s", number=edition))
     return str(_("Offers to the cluster") if kind == PackageKind.OFFERS else _("The cluster's answers"))
@@ -22,10 +22,10 @@ def recipient_label(unit: str) -> str:
 
 
 def outgoing_label(kind: str, edition: int, recipient: str) -> str:
-    """Return what a file carries and to whom."""
+    """Return the label for a file's contents and recipient."""
     return str(_("%(contents)s, for %(unit)s", contents=contents_label(kind, edition), unit=recipient_label(recipient)))
 
 
 def incoming_label(kind: str, edition: int, sender: str) -> str:
-    """Return what a file carries and from whom."""
+    """Return the label for a file's contents and sender."""
     return str(_("%(contents)s, from %(unit)s", contents=contents_label(kind, edition), unit=area_name(sender)))

@@ -33,7 +33,7 @@ Fact = tuple[str, str]
 
 
 def describe_import(read: Reading, command: ImportSealedFile) -> Description:
-    """Return what a file says and what importing it changes."""
+    """Describe a file's contents and the effect of importing it."""
     package = command.package
     document = get_document(read.session, command.plan_key)
     is_pending = is_newest(read.session, document, package)

@@ -1,4 +1,4 @@
-"""Leads from the tasks that wait for a letter between a province and its cluster to the sealed files."""
+"""Adds a link to the sealed files to tasks that wait for a letter between a province and its cluster."""
 
 from __future__ import annotations
 

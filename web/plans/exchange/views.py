@@ -55,13 +55,13 @@ def exchange_partners(key: str) -> list[str]:
 
 @blueprint.app_template_global()
 def exchanges_files() -> bool:
-    """Tell whether any unit works outside this installation."""
+    """Return whether any unit works outside this installation."""
     return bool(own_unit())
 
 
 @blueprint.app_template_global()
 def awaits_file(offer: Offer) -> bool:
-    """Tell whether an offer, its withdrawal or its answer still has to go into a sealed file."""
+    """Return whether an offer, its withdrawal or its answer still has to go into a sealed file."""
     with reading_at_hand() as read:
         return offer.id in unsent_offers(read.session, offer.document_id, read.now)
 
@@ -127,7 +127,7 @@ def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
 @signed_in
 @takes_files
 def import_file(cycle: str, unit: str) -> ResponseReturnValue:
-    """Verify an uploaded file, show what it says, and send it for confirmation."""
+    """Verify an uploaded file, preview its contents, and send it for confirmation."""
     with reading() as read:
         document = _plan(read, cycle, unit, as_planner=True)
     form = ImportForm(document.plan_key)
@@ -173,8 +173,8 @@ def _rehearse(form: ImportForm) -> int | None:
     with reading() as read:
         if waiting := form.command().waiting_request(read):
             return waiting.id
-    with suppress(ConcurrentUpdate), trying() as trial:
-        rehearse(trial, form.command())
+    with suppress(ConcurrentUpdate), trying() as trial_run:
+        rehearse(trial_run, form.command())
     return None
 
 

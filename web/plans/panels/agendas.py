@@ -1,4 +1,7 @@
-"""A body's meetings at its form: the last is proposed, one that has decided is asked about; other plans that wait."""
+"""Adds a body's earlier meetings and its other waiting agendas to its decision form.
+
+The form proposes the latest meeting, and asks for confirmation if the entered meeting has already decided on a plan.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ from workflows.plans.tracking.waiting_for import REVIEW
 
 @dataclass(frozen=True, slots=True)
 class Other:
-    """Another agenda of the same body; `holder` is the colleague who has it, so that it cannot be taken."""
+    """Another agenda of the same body. `holder` names the colleague who claimed it, which prevents merging."""
 
     task: Task
     plans: list[str]
@@ -33,7 +36,7 @@ class Other:
 
 
 def register(panels: Panels) -> None:
-    """Register all of it."""
+    """Register the agenda panel and the form variables about meetings."""
     panels.contribute(agenda_slots, order=2, details=[])
     for element in agendas.WITH_AGENDA:
         if element != agendas.CIRCULAR:
@@ -43,15 +46,15 @@ def register(panels: Panels) -> None:
 
 
 def agenda_slots(read: Reading, task: Task) -> Contribution | None:
-    """What else waits for the body of an open task, and when it met last."""
+    """Return the panel with the body's other open agendas and its latest meeting."""
     is_agenda = task.process_id == REVIEW and task.element_id in agendas.WITH_AGENDA and task.ended_at is None
     if not is_agenda or not _may_do(read, task):
         return None
-    found = agendas.beside(read, task)
-    held = holders_of(read, [one for one in found if not _may_do(read, one)])
+    other_tasks = agendas.beside(read, task)
+    assignees = holders_of(read, [other for other in other_tasks if not _may_do(read, other)])
     others = [
-        Other(one, [text(row, "name") for row in rows(one.variables.get("plans"))], held.get(one.id, ""))
-        for one in found
+        Other(other, [text(row, "name") for row in rows(other.variables.get("plans"))], assignees.get(other.id, ""))
+        for other in other_tasks
     ]
     is_circular = task.element_id == agendas.CIRCULAR
     meeting = None if is_circular else _last_meeting(read, task)
@@ -62,8 +65,8 @@ def agenda_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _may_do(read: Reading, task: Task) -> bool:
-    act = "complete" if task.assignee == current_user.person_id else "claim"
-    return read.tasks.refusal(act, task, current_user.actor) is None
+    action = "complete" if task.assignee == current_user.person_id else "claim"
+    return read.tasks.refusal(action, task, current_user.actor) is None
 
 
 def _last_meeting(read: Reading, task: Task) -> Meeting | None:
@@ -72,28 +75,32 @@ def _last_meeting(read: Reading, task: Task) -> Meeting | None:
 
 
 def _met(number: str, plans: Sequence[str]) -> str:
-    asked = _(
+    message = _(
         "Meeting %(number)s has decided on %(plans)s already. Is this a further decision of that same meeting?",
         number=number,
         plans=", ".join(plans),
     )
-    return str(asked)
+    return str(message)
 
 
 def _asked(read: Reading, task: Task, plan_keys: Collection[str]) -> dict[str, object]:
     """Return the questions about meetings at which the body of a task has decided on these plans already."""
-    before = met_on(read.session, next(iter(task.candidate_groups), ""), plan_keys)
-    return {QUESTIONS: [question("meeting_no", _met(one, plans), meeting_no=one) for one, plans in before.items()]}
+    plans_by_meeting = met_on(read.session, next(iter(task.candidate_groups), ""), plan_keys)
+    return {
+        QUESTIONS: [
+            question("meeting_no", _met(number, plans), meeting_no=number) for number, plans in plans_by_meeting.items()
+        ]
+    }
 
 
 def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the meeting that the form proposes, those that it asks about, and which plans a region misses by now."""
+    """Return the proposed meeting, the questions about earlier meetings, and the plans that a region still lacks."""
     meeting = _last_meeting(read, task)
-    news: dict[str, object] = {}
+    variables: dict[str, object] = {}
     if meeting is not None and meeting.can_be_it:
-        news = {"meeting_no": meeting.number, "meeting_date": meeting.day}
-    news |= _asked(read, task, agendas.plans_of(task))
+        variables = {"meeting_no": meeting.number, "meeting_date": meeting.day}
+    variables |= _asked(read, task, agendas.plans_of(task))
     if region := mapping(task.variables.get("region")):
         missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
-        news["region"] = {**region, "missing": missing}
-    return news
+        variables["region"] = {**region, "missing": missing}
+    return variables

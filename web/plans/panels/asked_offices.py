@@ -1,4 +1,4 @@
-"""Beside the tasks that begin and close a province's collection of data: who is asked, until when, who has not sent."""
+"""The panels of a province's data collection: which offices are asked, by when, and which have not replied."""
 
 from __future__ import annotations
 
@@ -32,14 +32,14 @@ _POLICY: Final = Authority(Directory())
 
 
 def asked_slots(read: Reading, task: Task) -> Contribution | None:
-    """Name whom the next step asks; above the form where it would ask nobody."""
+    """Return the panel that lists the offices to be asked for data, or warns that there are none."""
     if (task.process_id, task.element_id) != _ASSIGNING or not task.business_key:
         return None
     document = find_document(read.session, task.business_key)
     if document is None:
         return None
-    asked = KnownParties().owing_data(read.session, document.unit, read.now)
-    names = sorted((party.name for party in asked), key=name_order)
+    offices = KnownParties().owing_data(read.session, document.unit, read.now)
+    names = sorted((party.name for party in offices), key=name_order)
     context = {
         "names": names,
         "unit": document.unit,
@@ -53,7 +53,7 @@ def asked_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
-    """Say who can give the offices another date, where theirs has passed before they are asked."""
+    """Return the panel that says who can reschedule, if the offices' due date passed before they were asked."""
     if (task.process_id, task.element_id) not in {_ASSIGNING, _CLOSING} or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
@@ -78,7 +78,7 @@ def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def owing_slots(read: Reading, task: Task) -> Contribution | None:
-    """Name who has not sent yet, for the task that closes the collection."""
+    """Return the panel that lists the offices that have not replied, in the task that closes the collection."""
     if (task.process_id, task.element_id) != _CLOSING or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")

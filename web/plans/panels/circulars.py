@@ -1,4 +1,4 @@
-"""What the circular of cabinet's resolution is about: the plans of its bundle, each with what cabinet decided."""
+"""The panel that lists the plans in a circular, each with the Cabinet's resolution."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from workflows.plans.queries.review.dossiers import resolutions_on
 from workflows.plans.tracking.waiting_for import REVIEW
 
 _CIRCULATES: Final = "circulate"
-_TELLS: Final = "tell_cabinet"  # the step after it, which sends a message to each plan
+_TELLS: Final = "tell_cabinet"  # the next step, which sends a message to each plan
 _KINDS: Final = ("task_completed", "message_thrown")
 
 
 def circular_slots(read: Reading, task: Task) -> Contribution | None:
-    """The plans that a circular releases, or has released."""
+    """Return the panel with the plans that a circular covers."""
     if (task.process_id, task.element_id) != (REVIEW, _CIRCULATES):
         return None
     keys = _told_by(read, task) if task.state is TaskState.COMPLETED else _to_be_told(task)
@@ -35,13 +35,15 @@ def circular_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _to_be_told(task: Task) -> list[str]:
-    """Return the plans of an open task; reviews that began with an earlier version hold them as `told`."""
-    own = [row for row in rows(task.variables.get("plans")) if "review" in row]
-    return [text(row, "plan_key") for row in own or rows(task.variables.get("told"))]
+    """Return the plan keys of an open task. Earlier process versions store them in the variable `told`."""
+    reviewed_rows = [row for row in rows(task.variables.get("plans")) if "review" in row]
+    return [text(row, "plan_key") for row in reviewed_rows or rows(task.variables.get("told"))]
 
 
 def _told_by(read: Reading, task: Task) -> list[str]:
-    """Return the plans of a finished task, which keeps no variables: those to which its messages went."""
-    since = dropwhile(lambda line: line.details.get("task") != task.id, read_lines(read, task.instance_id, _KINDS))
-    sent = takewhile(lambda line: line.kind == "message_thrown", islice(since, 1, None))
-    return [text(line.details, "key") for line in sent if line.element_id == _TELLS]
+    """Return the plan keys of a finished task from the messages that followed it, as it keeps no variables."""
+    from_completion = dropwhile(
+        lambda entry: entry.details.get("task") != task.id, read_lines(read, task.instance_id, _KINDS)
+    )
+    messages = takewhile(lambda entry: entry.kind == "message_thrown", islice(from_completion, 1, None))
+    return [text(entry.details, "key") for entry in messages if entry.element_id == _TELLS]

@@ -1,4 +1,4 @@
-"""What was said in a round beyond the first page, which stands on the page of the plan."""
+"""The further pages of a consultation round's opinions. The plan's page shows only the first."""
 
 from __future__ import annotations
 
@@ -26,18 +26,22 @@ def spoken(cycle: str, unit: str) -> str:
     number, after = request.args.get("round", type=int), int_cursor("after") or 0
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        round_ = next((one for one in consultations_of(read.session, document) if one.round == number), None)
-        found = spoken_as_read(read, document, round_, Opinion.id > after, most=PAGE + 1) if round_ else ()
-        shown, pagination = cursor_page("after", found, PAGE, lambda opinion: opinion.id)
-        place = {"cycle": cycle, "unit": unit, "round": number, "pagination": pagination}
-        return render_template("plans/spoken.html", document=document, opinions=shown, **place)
+        round_ = next(
+            (candidate for candidate in consultations_of(read.session, document) if candidate.round == number), None
+        )
+        opinions = spoken_as_read(read, document, round_, Opinion.id > after, most=PAGE + 1) if round_ else ()
+        page_opinions, pagination = cursor_page("after", opinions, PAGE, lambda opinion: opinion.id)
+        context = {"cycle": cycle, "unit": unit, "round": number, "pagination": pagination}
+        return render_template("plans/spoken.html", document=document, opinions=page_opinions, **context)
 
 
 def spoken_as_read(
-    read: Reading, document: Document, round_: ConsultationView, *which: ColumnElement[bool], most: int
+    read: Reading, document: Document, round_: ConsultationView, *conditions: ColumnElement[bool], most: int
 ) -> tuple[OpinionView, ...]:
-    """Return some of a round's opinions as the signed-in person reads them."""
-    found = spoken_in(read.session, round_.id, round_.offices, FROM_TASKS, *which, most=most)
+    """Return a round's matching opinions, masked as required for the signed-in person."""
+    opinions = spoken_in(read.session, round_.id, round_.offices, FROM_TASKS, *conditions, most=most)
     if is_partner(document):
-        found = for_a_partner(found, split_capacity(current_user.actor.capacity)[0], is_answered=round_.is_answered)
-    return as_read(read, document, found)
+        opinions = for_a_partner(
+            opinions, split_capacity(current_user.actor.capacity)[0], is_answered=round_.is_answered
+        )
+    return as_read(read, document, opinions)

@@ -1,4 +1,4 @@
-"""Tells the signer of a plan where its covering letter comes from."""
+"""Explains to the signer of a plan where its covering letter comes from."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from workflows.plans.editions.required_files import SIGNINGS
 
 def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the explanation for an open signature task."""
-    is_asked = task.element_id in SIGNINGS and task.ended_at is None
-    document = find_document(read.session, task.business_key or "") if is_asked else None
+    is_open_signature = task.element_id in SIGNINGS and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if is_open_signature else None
     if document is None:
         return None
     dispatch = dispatch_words(task.due_at) if served(read.session) != NATION else ""

@@ -1,4 +1,4 @@
-"""The letter of invitation with all who get it: before whoever signs it, and for those who send it out."""
+"""Shows the invitation letter and its recipients to its signer and to the staff who send it."""
 
 from __future__ import annotations
 
@@ -39,13 +39,13 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Sector
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
-_WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
+_WRITTEN_IN: Final = "th"  # regardless of the user's language
 
 
 @blueprint.get("/<cycle>/<unit>/invitation")
 @signed_in
 def invitation(cycle: str, unit: str) -> str:
-    """Show the signed letter of a round, or the last, to whoever sees the plan; to partners without its list."""
+    """Show the signed invitation of a round, by default the latest. Partners do not see the recipients."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         task = invitation_signed_in(read, document, request.args.get("round", type=int))
@@ -56,7 +56,7 @@ def invitation(cycle: str, unit: str) -> str:
 
 @blueprint.app_template_global()
 def invitation_of(round_: ConsultationView) -> Called | None:
-    """Return what the letter of a round says, for the pages that tell of it; None until it has gone out."""
+    """Return the details of a round's invitation, or None until it has been sent."""
     if round_.instance_id is None or round_.meeting_date is None or round_.paper_id is not None:
         return None
     with reading_at_hand() as read:
@@ -76,55 +76,57 @@ def invitation_number(key: str, round_: ConsultationView) -> str:
 
 
 def letter_slots(read: Reading, task: Task) -> Contribution | None:
-    """The invitation that is to be signed, above the form; afterwards as it lay there."""
-    is_asked = (task.process_id, task.element_id) == _SIGNING
-    document = find_document(read.session, task.business_key or "") if is_asked else None
+    """Return the panel with the invitation to sign or, after the task, the invitation as the signer saw it."""
+    applies = (task.process_id, task.element_id) == _SIGNING
+    document = find_document(read.session, task.business_key or "") if applies else None
     if document is None:
         return None
-    called = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
-    planned = called.planned
+    meeting_call = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
+    planned = meeting_call.planned
     if not planned or (task.completed_by and is_before_adoption(read.session, task.id)):
         return None
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
         if name := text(row, "name"):
-            invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
+            invited.setdefault(name, text(row, "sector"))  # A name that is listed twice is invited once.
     context = {"hides_names": is_partner(document), "count": len(invited), "note": text(planned, "comment")}
-    load = partial(_letter, read, task, document, called, invited)
+    load = partial(_letter, read, task, document, meeting_call, invited)
     return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")), load)
 
 
 def _letter(
-    read: Reading, task: Task, document: Document, called: Called, invited: dict[str, str]
+    read: Reading, task: Task, document: Document, meeting_call: Called, invited: dict[str, str]
 ) -> dict[str, object]:
     """Return the context of `plans/_letter.html`."""
-    sent = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
-    signed = sent.given if sent else given_in(read, task) or {}
-    signed = {} if signed.get("outcome") == Outcome.RETURN else signed
+    signed_letter = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
+    signer_answers = signed_letter.given if signed_letter else given_in(read, task) or {}
+    signer_answers = {} if signer_answers.get("outcome") == Outcome.RETURN else signer_answers
     with force_locale(_WRITTEN_IN):
         signature = _signature(read, task)
     at = task.ended_at or read.now
-    it = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signed, by=None, at=at)
-    said, blocks = wording_of(read, it)
+    occasion = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signer_answers, by=None, at=at)
+    fields, blocks = wording_of(read, occasion)
     return {
         "spoken": _WRITTEN_IN,
-        "number": said["เลขที่"] if text(signed, "document_number") else "",
-        "dated": called.dated if signed else None,
-        "sender": said["ส่วนราชการ"],
+        "number": fields["เลขที่"] if text(signer_answers, "document_number") else "",
+        "dated": meeting_call.dated if signer_answers else None,
+        "sender": fields["ส่วนราชการ"],
         "blocks": blocks,
-        "foot": [said[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if said[name]],
+        "foot": [fields[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if fields[name]],
         "signature": signature,
-        "signed_at": sent.at if sent else None,
+        "signed_at": signed_letter.at if signed_letter else None,
         "hides_names": is_partner(document),
         "count": len(invited),
-        "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
+        "sectors": {
+            sector: [name for name, invitee_sector in invited.items() if invitee_sector == sector] for sector in Sector
+        },
     }
 
 
 def posting_slots(read: Reading, task: Task) -> Contribution | None:
-    """The way to the signed letter, above the minutes that are still to be written: somebody must send it out."""
-    is_asked = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
-    document = find_document(read.session, task.business_key or "") if is_asked else None
+    """Return the panel that links to the signed letter from the open minutes task, so that somebody sends it."""
+    applies = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if applies else None
     if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
         return None
     cycle, _slash, unit = document.plan_key.partition("/")
@@ -133,7 +135,7 @@ def posting_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _signature(read: Reading, task: Task) -> Signature:
-    """Return what stands under the letter: who has signed and as what, who has skipped that, or who is to sign."""
+    """Return the signature block, naming who signed and in what position, who skipped it, or who is to sign."""
     if skipped := skipped_tasks(read, [task]):
         return Signature(skipped[task.id])
     step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None

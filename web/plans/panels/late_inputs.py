@@ -1,4 +1,4 @@
-"""Inputs that a cluster has taken in after its closing: before whoever writes an edition, or decides on one."""
+"""The panel that shows a cluster's accepted late inputs to its drafters and reviewers."""
 
 from __future__ import annotations
 
@@ -20,22 +20,27 @@ from workflows.plans.states import InputState
 
 
 def taken_in_slots(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Contribution | None:
-    """Return them for an open task, with those named that the edition before it was sealed without."""
-    taken = [row for row in page.inputs if row.state == InputState.ACCEPTED]
+    """Return the panel for an open task, naming the inputs that were accepted after its edition was sealed."""
+    accepted = [row for row in page.inputs if row.state == InputState.ACCEPTED]
     writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
     is_national = task.business_key != page.summary.plan_key
     decides = decides_on is not None and (is_national or task.element_id in DECIDING)
-    if not taken or task.ended_at is not None or not (writes or decides):
+    if not accepted or task.ended_at is not None or not (writes or decides):
         return None
     document = get_document(read.session, page.summary.plan_key)
     number = decides_on if decides_on is not None else sent_last(read.session, document)
     edition = find_edition(read.session, document, number) if number is not None else None
     sealed_at = edition.sealed_at if edition is not None else None
-    after = [row.name for row in taken if sealed_at is not None and _taken_at(row, page) > sealed_at]
-    if not after and is_national:
-        return None  # national bodies read the edition
-    context = {"inputs": taken, "after": list(dict.fromkeys(after)), "edition": number, "writes": writes}
-    title = str(_("Accepted late input (%(count)s)", count=len(taken)))
+    accepted_after_seal = [row.name for row in accepted if sealed_at is not None and _taken_at(row, page) > sealed_at]
+    if not accepted_after_seal and is_national:
+        return None  # National bodies find these inputs in the edition itself.
+    context = {
+        "inputs": accepted,
+        "after": list(dict.fromkeys(accepted_after_seal)),
+        "edition": number,
+        "writes": writes,
+    }
+    title = str(_("Accepted late input (%(count)s)", count=len(accepted)))
     return Contribution("plans/slots/taken_in.html", context, title)
 
 
@@ -45,9 +50,9 @@ def sender_of(task: Task) -> str:
 
 
 def _taken_at(row: InputView, page: PlanPage) -> dt.datetime:
-    """Return when the task that names its province took an input in; where none does, when it came."""
-    came = row.received_at
-    assert came is not None
-    own = (one for one in page.steps if one.element_id == "settle_addendum" and row.name in one.name)
-    done = (one.done_at for one in own if one.outcome == ACCEPT and one.done_at is not None)
-    return min((moment for moment in done if moment >= came), default=came)
+    """Return when an input was accepted in a task that names its province, or else when it arrived."""
+    received_at = row.received_at
+    assert received_at is not None
+    province_steps = (step for step in page.steps if step.element_id == "settle_addendum" and row.name in step.name)
+    acceptance_times = (step.done_at for step in province_steps if step.outcome == ACCEPT and step.done_at is not None)
+    return min((moment for moment in acceptance_times if moment >= received_at), default=received_at)

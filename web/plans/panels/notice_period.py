@@ -1,4 +1,4 @@
-"""Whoever signs an invitation is told how much notice that gives (days on the desk count), and who is left out."""
+"""Shows the signer of an invitation how many days of notice remain, and which sectors are not invited."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workflows.plans.states import uninvited
 
 
 def notice_slots(read: Reading, task: Task) -> Contribution | None:
-    """The day of the meeting, and the notice that a signature of today gives."""
+    """Return the panel with the meeting date and the notice that signing today would give."""
     if task.element_id != INVITING or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
@@ -22,7 +22,7 @@ def notice_slots(read: Reading, task: Task) -> Contribution | None:
     if document is None or meeting_date is None:
         return None
     notice = notice_if_signed(read.session, document, meeting_date, read.now)
-    invited = [one.get("sector") for one in rows(meeting.get("invitations"))]
+    invited = [invitation.get("sector") for invitation in rows(meeting.get("invitations"))]
     return Contribution(
         "plans/slots/notice.html", {"notice": notice, "left_out": uninvited(invited) if invited else []}
     )

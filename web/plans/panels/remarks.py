@@ -1,4 +1,4 @@
-"""The remarks beside a task: for those who must answer them, and before everybody who decides on the edition."""
+"""The panel that shows a plan's remarks to the drafters who answer them and to its reviewers."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ _BODIES = frozenset(Body)
 
 
 def remarks_slots(read: Reading, task: Task) -> Contribution | None:
-    """How the remarks stand in each plan that a task is about."""
-    own = find_document(read.session, task.business_key) if task.business_key else None
+    """Return the panel with the status of the remarks in each of a task's plans."""
+    document = find_document(read.session, task.business_key) if task.business_key else None
     decides = any(split_group(group)[0] in _BODIES for group in task.candidate_groups)
-    drafts = own is not None and drafts_for(current_user.actor.groups, own.level, own.unit)
+    drafts = document is not None and drafts_for(current_user.actor.groups, document.level, document.unit)
     if not decides and not drafts:
         return None
-    keys = seen_plans(read.session, sight(), [own.plan_key] if own is not None else _before_the_body(task))
+    keys = seen_plans(read.session, sight(), [document.plan_key] if document is not None else _before_the_body(task))
     plans = [plan for plan in remarks_in(read.session, keys) if plan.remarks] if keys else []
     stage = stage_of(task.process_id, task.element_id)
     announces = stage == "announcement"
@@ -44,7 +44,7 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
         title = _("Remarks on the plan and their status")
     else:
         title = ngettext("%(num)d remark to answer", "%(num)d remarks to answer", unanswered)
-    is_pinned = any(one.remark.about for plan in plans for one in plan.remarks)
+    is_pinned = any(entry.remark.about for plan in plans for entry in plan.remarks)
     context = {
         "plans": plans,
         "editions": editions_before(read.session, task) if is_pinned else {},
@@ -54,12 +54,12 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
         "are_many": len(keys) > 1,
         "announces": announces,
         "may_keep": stage == "review_decision" or task.element_id == "sign_unchanged",
-        "answers_in": own.plan_key.split("/") if own is not None and drafts else None,
+        "answers_in": document.plan_key.split("/") if document is not None and drafts else None,
     }
     return Contribution("plans/slots/remarks.html", context, title)
 
 
 def _before_the_body(task: Task) -> list[str]:
-    """Return the plan that has come in for screening, else all on the agenda of a national body."""
-    one = text(mapping(task.variables.get("plan")), "plan_key")
-    return [one] if one else [text(row, "plan_key") for row in rows(task.variables.get("plans"))]
+    """Return the key of the plan being screened, or else the keys of all plans on the agenda."""
+    screened_key = text(mapping(task.variables.get("plan")), "plan_key")
+    return [screened_key] if screened_key else [text(row, "plan_key") for row in rows(task.variables.get("plans"))]

@@ -1,4 +1,4 @@
-"""What a body has before it in its task: above the form where it decides on one thing, else in the row of each plan."""
+"""Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda."""
 
 from __future__ import annotations
 
@@ -30,43 +30,44 @@ _TEMPLATE: Final = "plans/slots/dossier.html"
 
 
 def dossier_slots(read: Reading, task: Task) -> Contribution | None:
-    """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
+    """Return the panel with one plan's dossier, or else the plan in force or the decisions on the criteria."""
     if not deciding_body(task) or _has_rows(task):
         return None
     for dossier in _dossiers(read, task):
         return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier), "body": deciding_body(task)})
-    own = find_document(read.session, task.business_key or "")
-    in_force = plan_in_force(read.session, own) if own is not None else None
+    document = find_document(read.session, task.business_key or "")
+    in_force = plan_in_force(read.session, document) if document is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
         return Contribution(_TEMPLATE, {"in_force": in_force})
     cycle = find_cycle(read.session, task.business_key or "") if task.process_id != REVIEW else None
-    before = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
-    return Contribution(_TEMPLATE, {"before": before}) if before else None
+    earlier_decisions = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
+    return Contribution(_TEMPLATE, {"before": earlier_decisions}) if earlier_decisions else None
 
 
 def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
-    """Each plan of an agenda, for its row of the form."""
+    """Render each plan's dossier for its row in an agenda form."""
     if not deciding_body(task) or not _has_rows(task):
         return {}
-    write = get_template_attribute("plans/_dossier.html", "in_row")
+    render_row = get_template_attribute("plans/_dossier.html", "in_row")
     dossiers = _dossiers(read, task)
     contents = [file.id for dossier in dossiers for file in dossier.files if file.role == FileRole.CONTENT]
     for register in (PRINTINGS, PAPERS):  # Each row links to its printed forms, so read them for all rows at once.
         register.of_each(read.session, contents)
-    return {dossier.plan_key: write(dossier, _answer(read, dossier)) for dossier in dossiers}
+    return {dossier.plan_key: render_row(dossier, _answer(read, dossier)) for dossier in dossiers}
 
 
 def contents_seen_before(read: Reading, task: Task) -> dict[str, int]:
-    """Return by plan the edition with which the body of a task compares, where that had another content."""
+    """Return by plan the number of the edition that the body compares with, if its content was different."""
     return {
-        one.plan_key: one.changes.edition
-        for one in (_dossiers(read, task) if deciding_body(task) else ())
-        if one.changes and any(its.role == FileRole.CONTENT and its.name in one.changes.exchanged for its in one.files)
+        dossier.plan_key: dossier.changes.edition
+        for dossier in (_dossiers(read, task) if deciding_body(task) else ())
+        if dossier.changes
+        and any(file.role == FileRole.CONTENT and file.name in dossier.changes.exchanged for file in dossier.files)
     }
 
 
 def deciding_body(task: Task) -> str:
-    """Return the body that has still to decide in a task; empty where none has."""
+    """Return the body that decides in an open task, or "" if there is none."""
     roles = (split_group(group)[0] for group in task.candidate_groups)
     is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
     return next((role for role in roles if role in set(Body)), "") if is_open else ""
@@ -77,8 +78,9 @@ def _has_rows(task: Task) -> bool:
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
-    editions = ((shown.plan_key, shown.edition) for shown in shown_by(read.session, task))
-    capacity = None if task.process_id == REVIEW else current_user.actor.capacity  # an added step may ask a partner
+    editions = ((presented.plan_key, presented.edition) for presented in shown_by(read.session, task))
+    # A custom step may ask a partner.
+    capacity = None if task.process_id == REVIEW else current_user.actor.capacity
     return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
 
 
@@ -86,13 +88,13 @@ def _dossiers(read: Reading, task: Task) -> list[Dossier]:
 def _read_dossiers(
     session: Session, read: Reading, editions: tuple[tuple[str, int], ...], body: str, capacity: str | None
 ) -> list[Dossier]:
-    seen = seen_plans(session, sight(), dict(editions))
-    before = {key: number for key, number in editions if key in seen}
-    return dossiers_of(session, before, body, checks_of(read, seen), capacity) if seen else []
+    visible_keys = seen_plans(session, sight(), dict(editions))
+    visible_editions = {key: number for key, number in editions if key in visible_keys}
+    return dossiers_of(session, visible_editions, body, checks_of(read, visible_keys), capacity) if visible_keys else []
 
 
 def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:
-    """Return why a unit asks that an edition is looked at again, and what it has written to its postponement."""
+    """Return the unit's objection to a rejection and its explanation after a postponement."""
     last, explanation = dossier.decisions[-1] if dossier.decisions else None, ""
     if last is not None and last.outcome == Outcome.DEFER and dossier.instance_id is not None:
         explanation = explanation_since(read, str(dossier.instance_id), last.at)
@@ -103,5 +105,5 @@ def _objection(read: Reading, dossier: Dossier) -> str:
     if not dossier.is_objected or dossier.instance_id is None:
         return ""
     answer = answer_to_rejection(read, str(dossier.instance_id))
-    said = answer.details if answer is not None else {}
-    return str(said.get("comment") or "") if said.get("outcome") == Outcome.OBJECT else ""
+    details = answer.details if answer is not None else {}
+    return str(details.get("comment") or "") if details.get("outcome") == Outcome.OBJECT else ""

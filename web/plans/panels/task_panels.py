@@ -1,4 +1,4 @@
-"""What the room of plans shows beside a task: files with upload, remarks to answer, where the plan stands; names."""
+"""The task page's panels about a plan, with the current form variables and the names of task subjects."""
 
 from __future__ import annotations
 
@@ -63,10 +63,10 @@ _MOST_WRITTEN: Final = 1000  # twice the rows that an office's form takes
 
 
 def register(panels: Panels) -> None:
-    """Register all of it."""
+    """Register the panels, form options and form variables of plans."""
     panels.add_subjects(name_subjects)
     panels.add_reference(
-        "edition", lambda read, task: [translated_option(one) for one in _options(edition_choices, read, task)]
+        "edition", lambda read, task: [translated_option(option) for option in _options(edition_choices, read, task)]
     )
     panels.add_reference("file", _files_to_choose)
     panels.add_proposal("edition", propose_edition)
@@ -104,46 +104,52 @@ def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
 
 
 def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return who has sent a plan by now: much comes while the intake is open."""
+    """Return the current status of each plan, which changes while the intake task is open."""
     cycle = find_cycle(read.session, task.business_key or "")
     return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
 
 
 def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the opinions that have come by now: the minutes should not repeat them."""
+    """Return the opinions received so far, so that the minutes do not repeat them."""
     round_ = find_round_of_run(read.session, task.instance_id)
-    written = Opinion.channel == BEFORE
-    found = spoken_in(read.session, round_.id, {}, written, most=_MOST_WRITTEN, masked=False) if round_ else ()
-    said = {one.text: one.speaker for one in found}
-    return {ON_RECORD: [on_record("opinions", "text", said)]}
+    sent_before_meeting = Opinion.channel == BEFORE
+    opinions = (
+        spoken_in(read.session, round_.id, {}, sent_before_meeting, most=_MOST_WRITTEN, masked=False) if round_ else ()
+    )
+    speaker_by_text = {opinion.text: opinion.speaker for opinion in opinions}
+    return {ON_RECORD: [on_record("opinions", "text", speaker_by_text)]}
 
 
 def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the question about each edition in which the accepted opinions have changed nothing."""
-    say = _(
+    warning = _(
         "Opinions were accepted, but the draft in this edition is unchanged. Should it go to the committee as it is?"
     )
     document = find_document(read.session, task.business_key or "")
     numbers = [
         number
         for number in unamended_in(read.session, task.instance_id)
-        if document is not None and not has_newer_draft(read.session, document, number)  # that asks for a reason
+        # That case requires a reason.
+        if document is not None and not has_newer_draft(read.session, document, number)
     ]
-    return {QUESTIONS: [question("edition", say, edition=str(number)) for number in numbers]}
+    return {QUESTIONS: [question("edition", warning, edition=str(number)) for number in numbers]}
 
 
 def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the question about a meeting on the edition that came to it; any other needs a reason to leave a draft."""
+    """Return the confirmation for consulting on the last submitted edition although a newer draft exists.
+
+    Choosing any other edition over the draft requires a reason instead.
+    """
     document = find_document(read.session, task.business_key or "")
     number = sent_last(read.session, document) if document is not None else None
     if document is None or not has_newer_draft(read.session, document, number):
         return {}
-    say = _(
+    warning = _(
         "The newer draft, edition %(newer)s, would not be used. Should the meeting consider edition %(number)s?",
         newer=newest_draft(read.session, document),
         number=number,
     )
-    return {QUESTIONS: [question("edition", say, edition=str(number))]}
+    return {QUESTIONS: [question("edition", warning, edition=str(number))]}
 
 
 def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
@@ -153,7 +159,7 @@ def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 
 def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the provinces whose input is not in the list by now: what comes after the closing is, once taken in."""
+    """Return the provinces whose input is still missing. A late input counts only once it is accepted."""
     cluster = find_document(read.session, task.business_key or "")
     if cluster is None:
         return {}
@@ -174,19 +180,19 @@ def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks of a postponement, and the question about files that would not go with an answer."""
     document = find_document(read.session, task.business_key or "")
     names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
-    say = _(
+    warning = _(
         "The body will not see %(names)s: a draft edition is not sent with your answer. Add the files it should read "
         "as other attachments.",
         names=names,
     )
     if task.element_id == ANSWERS_REJECTION:
-        return {QUESTIONS: [question("comment", say, outcome=Outcome.OBJECT.value)] if names else []}
-    asked = [question(key, say) for key in ("comment", "remark_answers")]  # the form shows one of them
-    return {**_remarks_now(read, task), QUESTIONS: asked if names else []}
+        return {QUESTIONS: [question("comment", warning, outcome=Outcome.OBJECT.value)] if names else []}
+    questions = [question(key, warning) for key in ("comment", "remark_answers")]  # the form shows one of them
+    return {**_remarks_now(read, task), QUESTIONS: questions if names else []}
 
 
 def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return whether the cluster has signed by now: a late input may wait for days."""
+    """Return whether the cluster has signed in the meantime, because a late input may wait for days."""
     cluster = find_document(read.session, task.business_key or "")
     if cluster is None:
         return {}
@@ -194,33 +200,33 @@ def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 
 def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
-    """Name plans and cycles; the link leads to the page of those that the person sees."""
-    found = {
+    """Return the titles of plans and cycles, with links to the pages that the user may see."""
+    names = {
         key: replace(name, title=translated(name.title), unit=translated(name.unit))
         for key, name in subjects(read.session, keys).items()
     }
     if not linked:
-        return {key: Subject(name.title, name.unit) for key, name in found.items()}
-    seen = seen_plans(read.session, sight(), [key for key, name in found.items() if name.plan_key])
-    return {key: _linked(name, seen) for key, name in found.items()}
+        return {key: Subject(name.title, name.unit) for key, name in names.items()}
+    visible_keys = seen_plans(read.session, sight(), [key for key, name in names.items() if name.plan_key])
+    return {key: _linked(name, visible_keys) for key, name in names.items()}
 
 
 def propose_edition(read: Reading, task: Task) -> str | None:
-    """Propose the newest draft to whoever writes the plan; after a return, until there is one, nothing."""
+    """Propose the newest draft to the plan's drafters. After a return, propose nothing until there is one."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None or drafters_of(document) not in task.candidate_groups:
         return None
     if SendingStep(task.process_id, task.element_id) == MEETING:
-        return None  # the edition that came to the consultation stays, until somebody chooses another
+        return None  # The edition submitted for consultation stays selected until the user chooses another.
     newest = newest_draft(read.session, document)
     if newest is not None:
         return str(newest)
-    is_back = standing_return(read.session, document) is not None or is_sent_back(read.session, document)
-    return "" if is_back else None
+    is_returned = standing_return(read.session, document) is not None or is_sent_back(read.session, document)
+    return "" if is_returned else None
 
 
 def decided_slots(read: Reading, task: Task) -> Contribution | None:
-    """The edition on which a task decides or has decided."""
+    """Return the panel with the edition on which a task decides or has decided."""
     view = _view(read, task)
     decided = _decided(read, task, view) if view is not None else None
     if decided is None:
@@ -231,7 +237,7 @@ def decided_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def returned_slots(read: Reading, task: Task) -> Contribution | None:
-    """Why the plan is back, for the task of those who write it."""
+    """Return the panel that shows the drafters why their plan was returned."""
     view = _view(read, task)
     if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
         return None
@@ -239,55 +245,65 @@ def returned_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
-    """Why the invitation is back, for the task of the meeting."""
-    said = mapping(task.variables.get("invitation"))
-    if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
+    """Return the panel that shows, in the task that plans the meeting, why the invitation was returned."""
+    signer_decision = mapping(task.variables.get("invitation"))
+    if SendingStep(task.process_id, task.element_id) != MEETING or signer_decision.get("outcome") != Outcome.RETURN:
         return None
     title = str(_("The signer returned the invitation"))
-    return Contribution("plans/slots/invitation.html", {"reason": text(said, "comment")}, title)
+    return Contribution("plans/slots/invitation.html", {"reason": text(signer_decision, "comment")}, title)
 
 
 def accepted_slots(read: Reading, task: Task) -> Contribution | None:
-    """The opinions that were accepted, above the form by which they are worked into the draft."""
+    """Return the panel with the accepted opinions, in the task that incorporates them into the draft."""
     is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
     view = _view(read, task) if is_amending else None
-    rounds = [one for one in view.page.consultations if one.opened_at <= task.created_at] if view is not None else []
-    count = sum(rounds[-1].answers.get(one, 0) for one in TAKEN) if rounds else 0
+    rounds = (
+        [round_ for round_ in view.page.consultations if round_.opened_at <= task.created_at]
+        if view is not None
+        else []
+    )
+    count = sum(rounds[-1].answers.get(disposition, 0) for disposition in TAKEN) if rounds else 0
     if view is None or not count:
         return None
-    opinions: Sequence[object] = [one for one in rounds[-1].opinions if one.disposition in TAKEN]
+    opinions: Sequence[object] = [opinion for opinion in rounds[-1].opinions if opinion.disposition in TAKEN]
     if view.may_draft:
-        taken = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
-        first = select(func.min(Opinion.id)).where(*taken).group_by(Opinion.group_id).correlate(None)
-        opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first))
+        accepted = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
+        first_of_each_group = select(func.min(Opinion.id)).where(*accepted).group_by(Opinion.group_id).correlate(None)
+        opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first_of_each_group))
     title = str(_("Accepted opinions to incorporate (%(count)s)", count=count))
     context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count, "code": "accepted"}
     return Contribution("plans/slots/answered.html", context, title)
 
 
 def draft_slots(read: Reading, task: Task) -> Contribution | None:
-    """The way to the text of a draft that is written here on the task of an opinion."""
+    """Return the panel that links to the draft's content, in the task in which an office gives its opinion."""
     view = _view(read, task) if (task.process_id, task.element_id) == OPINING else None
     decided = _decided(read, task, view) if view is not None and task.ended_at is None else None
     files = decided.edition.files if decided is not None and decided.edition is not None else ()
     content = next((file for file in files if file.role == FileRole.CONTENT), None)
     if content is None:
         return None
-    address = url_for("plans.content.show", **place_of(task.business_key or ""), file_id=content.id)
+    url = url_for("plans.content.show", **place_of(task.business_key or ""), file_id=content.id)
     title = str(_("Read the draft: its chapters and projects"))
-    return Contribution("plans/slots/draft.html", {"address": address}, title)
+    return Contribution("plans/slots/draft.html", {"address": url}, title)
 
 
 def answered_slots(read: Reading, task: Task) -> Contribution | None:
-    """The answers to the opinions of an invited office, on the task by which it was asked for them."""
+    """Return the panel with the answers to an invited office's opinions, in that office's finished task."""
     view = _view(read, task) if (task.process_id, task.element_id) == OPINING and task.ended_at is not None else None
-    rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
+    rounds = (
+        [round_ for round_ in view.page.consultations if round_.instance_id == task.instance_id]
+        if view is not None
+        else []
+    )
     if not rounds:
         return None
-    own = Opinion.speaker.in_([name for name, office in rounds[-1].offices.items() if office in task.candidate_groups])
+    from_this_office = Opinion.speaker.in_(
+        [name for name, office in rounds[-1].offices.items() if office in task.candidate_groups]
+    )
     document = get_document(read.session, task.business_key or "")
-    found = spoken_as_read(read, document, rounds[-1], own, most=_MOST_WRITTEN)
-    opinions = [one for one in found if one.disposition and one.office]
+    office_opinions = spoken_as_read(read, document, rounds[-1], from_this_office, most=_MOST_WRITTEN)
+    opinions = [opinion for opinion in office_opinions if opinion.disposition and opinion.office]
     if not opinions:
         return None
     title = str(_("Answers to the opinions (%(count)s)", count=len(opinions)))
@@ -295,9 +311,13 @@ def answered_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def written_slots(read: Reading, task: Task) -> Contribution | None:
-    """The opinions that were sent before the meeting, for the task of its minutes: nobody enters them again."""
+    """Return the panel with the opinions sent before the meeting, so that the minutes do not repeat them."""
     view = _view(read, task) if (task.process_id, task.element_id) == MINUTES and task.ended_at is None else None
-    rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
+    rounds = (
+        [round_ for round_ in view.page.consultations if round_.instance_id == task.instance_id]
+        if view is not None
+        else []
+    )
     opinions = rounds[-1].opinions if rounds else ()
     if not opinions:
         return None
@@ -308,7 +328,7 @@ def written_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
-    """Late inputs that a cluster has taken in, for the task of those who write its plan or decide on it."""
+    """Return the panel with a cluster's accepted late inputs, for its drafters and reviewers."""
     view = _view(read, task)
     if view is None or not view.page.inputs:
         return None
@@ -316,7 +336,7 @@ def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def standing_slots(read: Reading, task: Task) -> Contribution | None:
-    """Where the plan stands."""
+    """Return the panel with the plan's status."""
     view = _view(read, task)
     if view is None:
         return None
@@ -324,26 +344,26 @@ def standing_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def safe_date_slots(read: Reading, task: Task) -> Contribution | None:
-    """The latest safe date of an open task, for those who may see its plan."""
+    """Return the panel with an open task's latest safe date, if the user may see its plan."""
     safe = safe_date_of(read, task) if task.ended_at is None and _view(read, task) is not None else None
     return Contribution("plans/slots/safe_date.html", {"safe": safe, "today": day_of(read.now)}) if safe else None
 
 
 def inputs_slots(read: Reading, task: Task) -> Contribution | None:
-    """What the members have sent, beside every task of a cluster."""
+    """Return the panel with the member provinces' inputs, which every task of a cluster shows."""
     view = _view(read, task)
     if view is None or not (view.page.inputs or view.page.kept_inputs):
         return None
-    inputs, kept = view.page.inputs, view.page.kept_inputs
+    inputs, carried_over = view.page.inputs, view.page.kept_inputs
     if task.element_id == "settle_addendum":
-        inputs, kept = tuple(row for row in inputs if row.province == sender_of(task)), ()
+        inputs, carried_over = tuple(row for row in inputs if row.province == sender_of(task)), ()
     is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
-    context = {"inputs": inputs, "kept": kept, "is_subject": is_subject}
+    context = {"inputs": inputs, "kept": carried_over, "is_subject": is_subject}
     return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))
 
 
 def documents_slots(read: Reading, task: Task) -> Contribution | None:
-    """Editions with their files; whoever writes the plan uploads here. Who decides is only told of the others."""
+    """Return the panel with editions, files and the drafters' upload. Reviewers see only the other editions."""
     view = _view(read, task)
     if view is None:
         return None
@@ -365,7 +385,7 @@ def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
 
 
 def _view(read: Reading, task: Task) -> PlanView | None:
-    """Return the plan that a task is about, when the person sees it; assembled once for all panels of the page."""
+    """Return the view of a task's plan if the user can see it. All panels of a page share one view."""
     key = _plan_of(read, task)
     return _view_of(read.session, read, key) if key else None
 
@@ -379,11 +399,11 @@ def _view_of(_session: Session, read: Reading, plan_key: str) -> PlanView | None
 
 
 def _plan_of(read: Reading, task: Task) -> str:
-    """Return the key of the plan: the task's own, or in the national review the only one that it is about."""
+    """Return the key of the task's plan or, in national review, of the only plan that the task concerns."""
     if task.business_key and find_document(read.session, task.business_key) is not None:
         return task.business_key
-    before = editions_before(read.session, task)
-    return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(before)) if len(before) == 1 else "")
+    editions = editions_before(read.session, task)
+    return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(editions)) if len(editions) == 1 else "")
 
 
 def _options(
@@ -393,10 +413,10 @@ def _options(
     return [Option(label, number) for number, label in choices(read.session, key)] if key else []
 
 
-def _linked(name: SubjectName, seen: Collection[str]) -> Subject:
+def _linked(name: SubjectName, visible_keys: Collection[str]) -> Subject:
     if not name.plan_key:
         return Subject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
-    if name.plan_key not in seen:
+    if name.plan_key not in visible_keys:
         return Subject(name.title, name.unit)
     page = partial(url_for, "plans.plan", cycle=name.cycle, unit=name.plan_key.removeprefix(f"{name.cycle}/"))
     return Subject(name.title, name.unit, page(), page(tab="history"))

@@ -1,4 +1,4 @@
-"""The forms whose texts partners read: each says so before its button, and asks about names and numbers in them."""
+"""Adds a notice to the forms whose texts partners read, and checks those texts for names and numbers."""
 
 from __future__ import annotations
 
@@ -38,23 +38,23 @@ _READ: Final = {
     (MINUTES[0], "answer"): (("reason",), _l("Partners, reviewers and auditors will read your answers and reasons.")),
     **{(step.process_id, step.element_id): _NOTE for step in SENDING_STEPS if step.element_id != "draft"},
 }
-"""By process and step: the keys of the fields, and who reads them."""
+"""For each process and step, the keys of the fields that partners read and the notice to show."""
 
 
 def register(panels: Panels) -> None:
-    """Register all of it."""
+    """Register the notice and the check for personal data."""
     panels.contribute(_readers, order=40, details=[])
     for step in _READ:
         panels.add_news(*step, _names_now)
 
 
 def _readers(_read: Reading, task: Task) -> Contribution | None:
-    known = _READ.get((task.process_id, task.element_id))
-    return Contribution("plans/slots/readers.html", {"told": known[1]}) if known else None
+    fields_and_notice = _READ.get((task.process_id, task.element_id))
+    return Contribution("plans/slots/readers.html", {"told": fields_and_notice[1]}) if fields_and_notice else None
 
 
 def _names_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the names on record; a partner's form knows only their own, as its question would give others away."""
+    """Return the names to check for. A partner's form gets only their own, as a warning would reveal others."""
     step = (task.process_id, task.element_id)
     if step == OPINING:
         office = text(mapping(task.variables.get("participant")), "name")

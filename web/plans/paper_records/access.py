@@ -22,12 +22,13 @@ from web.core.permissions.access_terms import (
 
 
 def plan_lines(
-    own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY
+    own_plan_users: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY
 ) -> tuple[Line, ...]:
-    """Return the answers about the own plan and those of other provinces."""
-    allowed = {Thing.OWN_PLAN: own | anywhere, Thing.NEIGHBOURS_PLAN: anywhere, Thing.FAR_PLAN: anywhere}
+    """Return the access rows for the user's own plan and for the plans of other provinces."""
+    allowed = {Thing.OWN_PLAN: own_plan_users | anywhere, Thing.NEIGHBOURS_PLAN: anywhere, Thing.FAR_PLAN: anywhere}
     plans = (
-        Line(plan, {answer: who, Answer.FORBIDDEN: SEES[plan] - who}, Answer.UNKNOWN) for plan, who in allowed.items()
+        Line(plan, {answer: users, Answer.FORBIDDEN: SEES[plan] - users}, Answer.UNKNOWN)
+        for plan, users in allowed.items()
     )
     return (*plans, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 

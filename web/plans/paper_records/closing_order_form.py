@@ -24,7 +24,7 @@ from workflows.plans.paper_records.recording import DATE
 
 
 class ClosingOrderForm(ApprovalForm):
-    """An order that shortens a comment period. One on paper also has a date and a scan."""
+    """The form for an order that shortens a comment period. An order on paper also has a date and a scan."""
 
     last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": years_away(1)})
     reason = LongText(_l("Reason"), limit=2000)
@@ -66,15 +66,19 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
 
 def round_url(endpoint: str, round_: Round) -> str:
     """Return the URL of a page of a round."""
-    place = place_of(round_.document.plan_key)
-    return url_for(endpoint, cycle=place["cycle"], unit=place["unit"], number=round_.consultation.round)
+    url_values = place_of(round_.document.plan_key)
+    return url_for(endpoint, cycle=url_values["cycle"], unit=url_values["unit"], number=round_.consultation.round)
 
 
 def _describe(read: Reading, command: RecordClosingOrder) -> Description:
     round_ = get_round(read.session, command.round_key)
-    replaced = (one.advertised_day for one in shortenings_of(read.session, round_) if one.last_day == command.last_day)
+    advertised_days = (
+        shortening.advertised_day
+        for shortening in shortenings_of(read.session, round_)
+        if shortening.last_day == command.last_day
+    )
     facts = [
-        (_("Advertised last day"), long_date(next(replaced, round_.consultation.window_closes_at))),
+        (_("Advertised last day"), long_date(next(advertised_days, round_.consultation.window_closes_at))),
         (_("New last day for opinions"), long_date(command.last_day)),
         (_("Reason"), command.reason),
         *letter_facts(command.letter),

@@ -68,18 +68,18 @@ class DecisionsForm(ApprovalForm):
         """Return the command of a valid form. Raises `PaperIncomplete` for a section that is partly filled in."""
         reported = []
         for body in Body:
-            given = {part: self.values.get(f"{body}_{part}") for part in _PARTS}
-            if not any(given.values()):
+            answers = {part: self.values.get(f"{body}_{part}") for part in _PARTS}
+            if not any(answers.values()):
                 continue
-            if missing := [part for part in ("outcome", "date") if not given[part]]:
+            if missing := [part for part in ("outcome", "date") if not answers[part]]:
                 raise PaperIncomplete(field=f"{body}_{missing[0]}")
             outcome, *details = (self.values[f"{body}_{part}"] for part in _PARTS)
             reported.append(ReportedDecision(body, Outcome(outcome), *details))
         return RecordDecisions(task.id, letter_in(self), tuple(reported), self.fix_by)
 
-    def _add_section(self, body: Body, words: Mapping[Outcome, str]) -> None:
+    def _add_section(self, body: Body, outcome_labels: Mapping[Outcome, str]) -> None:
         group = Group(label(BODIES, body))
-        outcomes = {str(outcome): translated(word) for outcome, word in words.items()}
+        outcomes = {str(outcome): translated(outcome_label) for outcome, outcome_label in outcome_labels.items()}
         fields: dict[str, FormField[Any]] = {
             "outcome": Choice(_("Outcome"), outcomes, required=False, one_of=True),
             "date": Day(_("Date of the decision"), required=False, within=RECENT_PAST, one_of=True),
@@ -96,23 +96,33 @@ class DecisionsForm(ApprovalForm):
 
 def _values(command: RecordDecisions) -> dict[str, object]:
     values = {**letter_values(command.letter), "fix_by": command.fix_by}
-    for one in command.decisions:
-        given = (str(one.outcome), one.decided_on, one.observations, one.reason, one.meeting_no)
-        values |= {f"{one.body}_{part}": value for part, value in zip(_PARTS, given, strict=True)}
+    for decision in command.decisions:
+        answers = (
+            str(decision.outcome),
+            decision.decided_on,
+            decision.observations,
+            decision.reason,
+            decision.meeting_no,
+        )
+        values |= {f"{decision.body}_{part}": value for part, value in zip(_PARTS, answers, strict=True)}
     return values
 
 
 def _describe(read: Reading, command: RecordDecisions) -> Description:
     document = get_document(read.session, read.tasks.get(command.task_id).business_key or "")
     facts = letter_facts(command.letter)
-    for one in command.decisions:
-        word = outcomes_of(read.session, document, one.body)[one.outcome]
-        details = ((_("Meeting number"), one.meeting_no), (_("Reason"), one.reason), (_("Remarks"), one.observations))
+    for decision in command.decisions:
+        outcome_label = outcomes_of(read.session, document, decision.body)[decision.outcome]
+        details = (
+            (_("Meeting number"), decision.meeting_no),
+            (_("Reason"), decision.reason),
+            (_("Remarks"), decision.observations),
+        )
         lines = [
-            f"{translated(word)} · {long_date(one.decided_on)}",
-            *(f"{name}: {said}" for name, said in details if said),
+            f"{translated(outcome_label)} · {long_date(decision.decided_on)}",
+            *(f"{name}: {detail}" for name, detail in details if detail),
         ]
-        facts.append((str(label(BODIES, one.body)), "\n".join(lines)))
+        facts.append((str(label(BODIES, decision.body)), "\n".join(lines)))
     if command.fix_by is not None:
         facts.append((_("Deadline for corrections"), long_date(command.fix_by)))
     return Description(

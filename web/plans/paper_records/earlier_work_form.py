@@ -87,9 +87,9 @@ class EarlierWorkForm(ApprovalForm):
 
 def _describe(read: Reading, command: RecordEarlierWork) -> Description:
     facts = []
-    for one in command.stages:
-        parts = (long_date(one.done_on), one.reference, one.file.name if one.file else "")
-        facts.append((str(_STAGES[one.stage]), " · ".join(filter(None, parts))))
+    for stage in command.stages:
+        parts = (long_date(stage.done_on), stage.reference, stage.file.name if stage.file else "")
+        facts.append((str(_STAGES[stage.stage]), " · ".join(filter(None, parts))))
     if command.amended_book is not None:
         facts.append((_("The plan book that the committee approved, if it was amended"), command.amended_book.name))
     if files := command.affected_files(read):

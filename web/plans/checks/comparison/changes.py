@@ -1,4 +1,4 @@
-"""What became of objects from one edition to another, in words: beside a pinned remark, and as a list of changes."""
+"""Describes how content objects changed between editions, for pinned remarks and lists of changes."""
 
 from __future__ import annotations
 
@@ -44,15 +44,15 @@ from workflows.plans.states import FINAL_STATES
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
 MOST: Final = 6
-"""Lines of a list that has to fit one sheet."""
-_AT_HAND: Final = 4  # contents of one request: an agenda goes from plan to plan
+"""The number of rows in a list that has to fit on one printed page."""
+_AT_HAND: Final = 4  # enough for one request, because an agenda is rendered plan by plan
 _comparisons: Final = Cache[tuple[bytes, bytes], Compared](_AT_HAND)  # by the hashes of the two files
 
 blueprint.add_app_template_global(ACT_WORDS.get, "act_words")
 
 
 class Written(NamedTuple):
-    """The file of an edition's content, found intact."""
+    """An edition's content file whose bytes match its hash."""
 
     document: Document
     file_id: int
@@ -61,14 +61,14 @@ class Written(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Opened:
-    """The content of an edition that the signed-in person reads."""
+    """The parsed content of an edition that the signed-in person may read."""
 
     content: Content
     file_id: int
-    is_theirs: bool = False  # to write
+    is_theirs: bool = False  # the person may edit it
 
     def address(self, uid: str) -> str:
-        """Return where an object is read, or written by them; nothing of one that is not there."""
+        """Return the URL at which the person edits or reads an object, or "" if it does not exist."""
         if uid not in self.content.items:
             return ""
         return content_address(self.content, uid) if self.is_theirs else address_in(self.content, self.file_id, uid)
@@ -76,75 +76,87 @@ class Opened:
 
 @dataclass(frozen=True, slots=True)
 class Became:
-    """One object before and after."""
+    """The change to one content object between two editions."""
 
     uid: str
     kind: str
     name: str
     address: str
-    act: Act | None = None  # None: nothing was done to it
-    old_name: str = ""  # where it had another
+    act: Act | None = None  # None if the object is unchanged
+    old_name: str = ""  # set if the object was renamed
     before: int | None = None  # satang
     after: int | None = None
-    fields: Sequence[str] = ()  # the headings under which it says something else
-    is_compared: bool = True  # the earlier content may not be for this reader
-    unread: tuple[int, int] = (0, 0)  # amounts that `before` and `after` leave out
-    moved: tuple[str, str] | None = None  # below what it stood, and stands; both empty where only its order is another
-    other_years: bool = False  # its money is spread otherwise over the years
+    fields: Sequence[str] = ()  # the labels of the fields that changed
+    is_compared: bool = True  # false if there is no earlier version that this reader may see
+    unread: tuple[int, int] = (0, 0)  # unreadable amounts, which `before` and `after` omit
+    moved: tuple[str, str] | None = None  # the old and new parent; both empty if only the order changed
+    other_years: bool = False  # the budget is distributed differently over the years
 
 
 @dataclass(frozen=True, slots=True)
 class Differences:
-    """The changes of a content in sentences, and some of them one by one."""
+    """A summary of the changes between two versions of content, with details for some of them."""
 
     sentences: Sequence[str]
     first: Sequence[Became]
-    count: int  # of all
+    count: int  # the total number of changes
     before: int  # satang of the whole plan
     after: int
-    remarked: Collection[str]  # the objects to which, or to a part of which, a body has pinned something
-    unread: tuple[int, int]  # amounts that `before` and `after` leave out
+    remarked: Collection[str]  # uids of the objects with a remark pinned to them or to one of their parts
+    unread: tuple[int, int]  # unreadable amounts, which `before` and `after` omit
 
 
 def became(old: Content, new: Opened, uid: str, act: Act | None, *, is_moved: bool = False) -> Became:
-    """Return what has become of an object that one of two contents has."""
-    was, now = old.items.get(uid), new.content.items.get(uid)
-    item = now or old.items[uid]
+    """Describe the change to an object that exists in at least one of two versions."""
+    old_object, new_object = old.items.get(uid), new.content.items.get(uid)
+    content_object = new_object or old.items[uid]
     return Became(
-        uid, str(KINDS[item.body.kind]), name_of(item), new.address(uid), act,
-        old_name=name_of(was) if was and name_of(was) != name_of(item) else "",
-        before=asked_for(old, uid), after=asked_for(new.content, uid),
+        uid,
+        str(KINDS[content_object.body.kind]),
+        name_of(content_object),
+        new.address(uid),
+        act,
+        old_name=name_of(old_object) if old_object and name_of(old_object) != name_of(content_object) else "",
+        before=asked_for(old, uid),
+        after=asked_for(new.content, uid),
         fields=_fields(old, new.content, uid) if act is Act.CHANGED else (),
-        unread=(unread_amounts(old, uid) if was else 0, unread_amounts(new.content, uid) if now else 0),
+        unread=(unread_amounts(old, uid) if old_object else 0, unread_amounts(new.content, uid) if new_object else 0),
         moved=_way(old, new.content, uid) if is_moved or act is Act.MOVED else None,
         other_years=act is Act.CHANGED and has_other_years(old, new.content, uid),
-    )  # fmt: skip
+    )
 
 
 def differences(
     read: Reading, document: Document, compared: Compared, file_id: int, shown: Sequence[Change] | None = None
 ) -> Differences:
-    """Return in what the edition of a file differs from an earlier content; unless told, what moves most money."""
+    """Describe how an edition differs from earlier content.
+
+    Details are given for the `selected` changes, or by default for the largest budget changes.
+    """
     old, new = compared.old, Opened(compared.new, file_id)
     listed = compared.changes[:MOST] if shown is None else shown
-    first = [became(old, new, one.item.uid, one.act, is_moved=one.is_moved) for one in listed]
-    reads_remarks = first and _reads_remarks(document)
+    details = [became(old, new, change.item.uid, change.act, is_moved=change.is_moved) for change in listed]
+    reads_remarks = details and _reads_remarks(document)
     remarks = observations(read.session, document.unit, kind=kind_of(read.session, document)) if reads_remarks else ()
     pinned = {remark.about for remark in remarks}
-    remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
+    remarked = {
+        change.uid
+        for change in details
+        if change.uid in old.items and pinned & {part.uid for part in old.within(change.uid)}
+    }
     unread = unread_amounts(old), unread_amounts(new.content)
-    told = sentences(compared)
-    return Differences(told, first, len(compared.changes), compared.before, compared.after, remarked, unread)
+    summary = sentences(compared)
+    return Differences(summary, details, len(compared.changes), compared.before, compared.after, remarked, unread)
 
 
 def compared_once(old: bytes, new: bytes) -> Compared:
-    """Compare two files. The result depends only on their bytes, so recent ones are kept."""
+    """Compare two content files. The result depends only on their bytes, so recent results are cached."""
     hashes = hashlib.sha256(old).digest(), hashlib.sha256(new).digest()
     return _comparisons.get_or_load(hashes, lambda: side_by_side(old, new))
 
 
 def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
-    """Return the content of an edition; None where it has none, it is not for the person, or its seal is broken."""
+    """Return an edition's content file, or None if it is missing, forbidden to the user or damaged."""
     if edition is None or (file := file_of(read.session, edition)) is None:
         return None
     try:
@@ -157,29 +169,34 @@ def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
 
 @blueprint.app_template_global()
 def differences_between(plan_key: str, before: int, number: int) -> Differences | None:
-    """Return the differences of two editions; None unless the person reads the content of both."""
+    """Return the differences between two editions, or None unless the user may read both."""
     with reading_at_hand() as read:
         document = get_document(read.session, plan_key)
-        old, new = (readable_bytes(read, find_edition(read.session, document, one)) for one in (before, number))
+        old, new = (
+            readable_bytes(read, find_edition(read.session, document, edition_number))
+            for edition_number in (before, number)
+        )
         return differences(read, document, compared_once(old.file, new.file), new.file_id) if old and new else None
 
 
 @blueprint.app_template_global()
 def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> Became | None:
-    """Return what an edition, else the newest, has made of the object of a pinned remark."""
+    """Describe how the object of a pinned remark changed in an edition, by default the newest."""
     (old, new), uid = _sides_of(remark, plan_key, number), remark.about or ""
     if new is None:
         return None
     if old is not None and uid in old.content.items:
         return became(old.content, new, uid, done_to(old.content, new.content, uid))
-    if (item := new.content.items.get(uid)) is None:
+    if (content_object := new.content.items.get(uid)) is None:
         return None
-    return Became(uid, str(KINDS[item.body.kind]), name_of(item), new.address(uid), is_compared=False)
+    return Became(
+        uid, str(KINDS[content_object.body.kind]), name_of(content_object), new.address(uid), is_compared=False
+    )
 
 
 @blueprint.app_template_global()
 def proof_of(remark: ObservationView) -> list[Redline]:
-    """Return the redline of the object of a closed remark, from the edition remarked on to that which has answered."""
+    """Return the redlines of a closed remark's object, from the remark's edition to the answering edition."""
     if remark.about is None or None in (remark.raised_on, remark.closed_in) or remark.closed_document_id is None:
         return []
     old, new = _opened(remark.document_id, remark.raised_on), _opened(remark.closed_document_id, remark.closed_in)
@@ -188,7 +205,7 @@ def proof_of(remark: ObservationView) -> list[Redline]:
 
 @blueprint.app_template_global()
 def is_untouched(remark: ObservationView, plan_key: str, number: int | None = None) -> bool:
-    """Tell whether the object of a pinned remark is as it was."""
+    """Return whether the object of a pinned remark is unchanged."""
     old, new = _sides_of(remark, plan_key, number)
     uid = remark.about or ""
     return (
@@ -198,33 +215,36 @@ def is_untouched(remark: ObservationView, plan_key: str, number: int | None = No
 
 @blueprint.app_template_global()
 def remarks_until(document: Document, number: int) -> dict[str, list[ObservationView]]:
-    """Return by object what was pinned to a plan up to an edition, and what earlier plans have left to it."""
-    found: dict[str, list[ObservationView]] = defaultdict(list)
+    """Return by object the remarks pinned to a plan up to an edition, and those left from earlier plans."""
+    remarks_by_object: dict[str, list[ObservationView]] = defaultdict(list)
     if not _reads_remarks(document):
-        return found
+        return remarks_by_object
     with reading_at_hand() as read:
-        for one in observations(read.session, document.unit, kind=kind_of(read.session, document)):
-            is_left = one.document_id < document.id and one.closed_document_id in {None, document.id}
-            if one.about and (is_left or (one.document_id == document.id and (one.raised_on or 0) <= number)):
-                found[one.about].append(one)
-    return found
+        for remark in observations(read.session, document.unit, kind=kind_of(read.session, document)):
+            is_inherited = remark.document_id < document.id and remark.closed_document_id in {None, document.id}
+            if remark.about and (
+                is_inherited or (remark.document_id == document.id and (remark.raised_on or 0) <= number)
+            ):
+                remarks_by_object[remark.about].append(remark)
+    return remarks_by_object
 
 
 def left_untouched(document: Document, number: int) -> list[ObservationView]:
-    """Return what was pinned before an edition to objects that it has left as they were."""
-    pinned = (one for some in remarks_until(document, number).values() for one in some)
-    before = (one for one in pinned if (one.document_id, one.raised_on) != (document.id, number))
-    due = (one for one in before if (one.document_id, one.body) != (document.id, PROMISED_IN))  # due next year
-    return [one for one in due if is_untouched(one, document.plan_key, number)]
+    """Return the remarks pinned before an edition whose objects that edition did not change."""
+    pinned = (remark for remarks in remarks_until(document, number).values() for remark in remarks)
+    earlier = (remark for remark in pinned if (remark.document_id, remark.raised_on) != (document.id, number))
+    # Promises are due next year.
+    due = (remark for remark in earlier if (remark.document_id, remark.body) != (document.id, PROMISED_IN))
+    return [remark for remark in due if is_untouched(remark, document.plan_key, number)]
 
 
 def returns_before(read: Reading, document: Document, number: int) -> list[Decision]:
-    """Return the returns that an edition answers, for those who read the remarks on its plan."""
+    """Return the return decisions that an edition answers, if the user may read the plan's remarks."""
     return unanswered_returns(read.session, document, number) if number > 1 and _reads_remarks(document) else []
 
 
 def summary_address(plan_key: str, file_id: int) -> str:
-    """Return where an edition stands on one page."""
+    """Return the URL of an edition's one-page summary."""
     return url_for("findings.summary", **place_of(plan_key), file_id=file_id)
 
 
@@ -242,8 +262,8 @@ def _sides_of(remark: ObservationView, plan_key: str, number: int | None) -> tup
 
 
 def _opened(document_id: int, number: int | None) -> Opened | None:
-    opens: Callable[[int, int | None], Opened | None] = g.setdefault("opens_contents", lru_cache(_AT_HAND)(_open))
-    return opens(document_id, number)
+    cached_open: Callable[[int, int | None], Opened | None] = g.setdefault("opens_contents", lru_cache(_AT_HAND)(_open))
+    return cached_open(document_id, number)
 
 
 def _open(document_id: int, number: int | None) -> Opened | None:
@@ -251,38 +271,48 @@ def _open(document_id: int, number: int | None) -> Opened | None:
         session = read.session
         document = session.get_one(Document, document_id)
         edition = last_edition(session, document) if number is None else find_edition(session, document, number)
-        if (found := readable_bytes(read, edition)) is None:
+        if (content_file := readable_bytes(read, edition)) is None:
             return None
-        writes = number is None and may_draft(current_user, document) and document.state not in FINAL_STATES
-        return Opened(from_file(found.file), found.file_id, is_theirs=writes)
+        may_edit = number is None and may_draft(current_user, document) and document.state not in FINAL_STATES
+        return Opened(from_file(content_file.file), content_file.file_id, is_theirs=may_edit)
 
 
 def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
-    was, now = (one.above(one.items[uid]) for one in (old, new))
-    if (was and was.uid) == (now and now.uid):
+    """Return the names of an object's old and new parent, or two empty strings if it is the same."""
+    old_parent, new_parent = (content.above(content.items[uid]) for content in (old, new))
+    if (old_parent and old_parent.uid) == (new_parent and new_parent.uid):
         return "", ""
-    before, after = (name_of(one) if one else str(_("at the top level of the plan")) for one in (was, now))
+    before, after = (
+        name_of(parent) if parent else str(_("at the top level of the plan")) for parent in (old_parent, new_parent)
+    )
     return before, after
 
 
 def _fields(old: Content, new: Content, uid: str) -> list[str]:
-    was, now = _said(old, new, uid), _said(new, old, uid)
-    return [title for title in {**now, **was} if was.get(title) != now.get(title)]
+    old_values, new_values = _said(old, new, uid), _said(new, old, uid)
+    return [title for title in {**new_values, **old_values} if old_values.get(title) != new_values.get(title)]
 
 
 def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]:
-    """Return by heading what an object and its parts say, if otherwise in the other; its own name is told apart."""
-    said: dict[str, list[object]] = defaultdict(list)
-    said[_("Location in the plan")].append(content.items[uid].parent)
-    for item in content.within(uid):
-        if item.uid != uid:
-            said[str(KINDS[item.body.kind])].append(name_of(item))
-        twin = other.items.get(item.uid)
-        if twin is None or twin == item or replace(twin.body, name=item.body.name) == item.body:
-            continue  # a part that came or went is told by its kind
-        one = told(content, item, with_parts=False)
-        if one.blocks:
-            said[_("Chapter text")].append(one.blocks)
-        for title, value in (*one.facts, *one.figures):
-            said[str(title)].append(value)
-    return said
+    """Collect by field label the values of an object and its parts that may differ in `other`.
+
+    The object's own name is omitted, because a renaming is reported separately.
+    """
+    values: dict[str, list[object]] = defaultdict(list)
+    values[_("Location in the plan")].append(content.items[uid].parent)
+    for content_object in content.within(uid):
+        if content_object.uid != uid:
+            values[str(KINDS[content_object.body.kind])].append(name_of(content_object))
+        counterpart = other.items.get(content_object.uid)
+        if (
+            counterpart is None
+            or counterpart == content_object
+            or replace(counterpart.body, name=content_object.body.name) == content_object.body
+        ):
+            continue  # An added or removed part is already listed under its kind.
+        description = told(content, content_object, with_parts=False)
+        if description.blocks:
+            values[_("Chapter text")].append(description.blocks)
+        for title, value in (*description.facts, *description.figures):
+            values[str(title)].append(value)
+    return values

@@ -1,4 +1,4 @@
-"""With what an edition is compared: another of its plan, last year's plan, or what its reader saw last."""
+"""Finds the baselines for comparing an edition: another edition, the last plan, or the user's last view."""
 
 from __future__ import annotations
 
@@ -33,34 +33,34 @@ _MOST_DIGITS: Final = 9
 
 
 class Earlier(NamedTuple):
-    """The content with which an edition is compared, and what it is to the reader."""
+    """The content with which an edition is compared. `called` is its label and `written` its bytes."""
 
-    key: str  # by which an address asks for it
+    key: str  # identifies the baseline in a URL
     called: str
     written: bytes
-    file: PlanFile | None = None  # None: a working copy as it stood
+    file: PlanFile | None = None  # None for a past state of the working copy
 
 
 def key_of(file_id: int) -> str:
-    """Return the key of the content of any plan of the same unit."""
+    """Return the baseline key of a content file, which may belong to any plan of the same unit."""
     return f"{_FILE}-{file_id}"
 
 
 class Sides:
-    """All with which the signed-in person may compare an edition."""
+    """Finds the baselines with which the signed-in person may compare an edition."""
 
     def __init__(self, read: Reading, document: Document, edition: Edition, file: PlanFile) -> None:
         self._read, self._document, self._edition, self._file = read, document, edition, file
 
     @cached_property
     def own(self) -> Mapping[int, tuple[Edition, PlanFile]]:
-        """The editions of the plan whose content they read, by number."""
-        return {one.number: (one, file) for one, file in readable_contents(self._read, self._document)}
+        """The plan's editions whose content the user may read, by number."""
+        return {edition.number: (edition, file) for edition, file in readable_contents(self._read, self._document)}
 
     @cached_property
     def look(self) -> FileRead | None:
-        """Their last look at this edition or an earlier one, before the present visit."""
-        files = [file.id for number, (_one, file) in self.own.items() if number <= self._edition.number]
+        """The user's last access to this edition or an earlier one, before the current visit."""
+        files = [file.id for number, (_edition, file) in self.own.items() if number <= self._edition.number]
         return looked_last(self._read.session, current_user.person_id, files, self._file.sha256, now=self._read.now)
 
     @cached_property
@@ -68,46 +68,46 @@ class Sides:
         return consulted_on(self._read.session, self._document)
 
     def called(self, edition: Edition) -> str:
-        """Return what an edition is called among those of its plan."""
+        """Return the label that distinguishes an edition from the plan's other editions."""
         name = str(_("Edition %(number)s", number=edition.number))
         if edition.state == EditionState.DRAFT:
             return f"{name} ({_('Working copy')})"
         return f"{name} ({_('the edition consulted on')})" if edition.number in self._consulted else name
 
     def choices(self) -> dict[str, str]:
-        """Return what they can choose, by key."""
-        found = {str(number): self.called(one) for number, (one, _file) in self.own.items()}
+        """Return the labels of the baselines that the user can choose, by key."""
+        labels = {str(number): self.called(edition) for number, (edition, _file) in self.own.items()}
         last = announced_last(self._read.session, self._document)
         if last is not None and (file := file_of(self._read.session, last)) is not None:
-            found[key_of(file.id)] = _("The last announced plan")
-        return found
+            labels[key_of(file.id)] = _("The last announced plan")
+        return labels
 
     def earlier(self, key: str = "") -> Earlier | None:
-        """Return that of a key, else the usual one; None where there is none that they read."""
+        """Return the baseline for a key, or the default one without a key. Return None if none is readable."""
         if not key:
             return next(filter(None, self._usual()), None)
         if key == SEEN:
             return self._seen(self.look)
-        way, sign, digits = key.rpartition("-")
+        prefix, separator, digits = key.rpartition("-")
         if not (digits.isascii() and digits.isdecimal() and len(digits) <= _MOST_DIGITS):
             return None
-        if way == SEEN:
+        if prefix == SEEN:
             return self._seen(self._read.session.get(FileRead, int(digits)))
-        if way == _FILE:
+        if prefix == _FILE:
             file = self._read.session.get(PlanFile, int(digits))
             is_content = file is not None and file.role == FileRole.CONTENT
             return self.of(self._read.session.get(Edition, file.edition_id)) if file and is_content else None
-        return None if sign else self._numbered(int(digits))
+        return None if separator else self._numbered(int(digits))
 
     def of(self, edition: Edition | None) -> Earlier | None:
-        """Return an edition of any plan of the unit."""
+        """Return an edition of any of the unit's plans as a baseline."""
         if edition is not None and edition.document_id == self._document.id:
             return self._numbered(edition.number)
-        found = readable_bytes(self._read, edition)
-        if found is None or found.document.unit != self._document.unit:
+        content_file = readable_bytes(self._read, edition)
+        if content_file is None or content_file.document.unit != self._document.unit:
             return None
-        file = self._read.session.get_one(PlanFile, found.file_id)
-        return Earlier(key_of(file.id), translated(found.document.title), found.file, file)
+        file = self._read.session.get_one(PlanFile, content_file.file_id)
+        return Earlier(key_of(file.id), translated(content_file.document.title), content_file.file, file)
 
     def _usual(self) -> Iterator[Earlier | None]:
         """Yield the edition that was signed last, the plan announced before, and the edition before this one."""
@@ -126,13 +126,16 @@ class Sides:
                 return Earlier(str(number), self.called(edition), bytes_of(self._read.session, file), file)
         return None
 
-    def _seen(self, look: FileRead | None) -> Earlier | None:
-        if look is None or (look.person_id, look.document_id) != (current_user.person_id, self._document.id):
+    def _seen(self, access: FileRead | None) -> Earlier | None:
+        """Return the content as the user saw it at a logged access."""
+        if access is None or (access.person_id, access.document_id) != (current_user.person_id, self._document.id):
             return None
-        key, name = f"{SEEN}-{look.id}", _("What you opened on %(time)s", time=date_time(look.at))
-        same = next((number for number, (_one, file) in self.own.items() if file.sha256 == look.sha256), 0)
-        if found := self._numbered(same):
-            return found._replace(key=key, called=name)
-        if same or not reads_working_copy(self._read, self._document):
+        key, name = f"{SEEN}-{access.id}", _("What you opened on %(time)s", time=date_time(access.at))
+        matching_number = next(
+            (number for number, (_edition, file) in self.own.items() if file.sha256 == access.sha256), 0
+        )
+        if baseline := self._numbered(matching_number):
+            return baseline._replace(key=key, called=name)
+        if matching_number or not reads_working_copy(self._read, self._document):
             return None
-        return Earlier(key, name, as_it_stood(self._read.session, self._document, look.at))
+        return Earlier(key, name, as_it_stood(self._read.session, self._document, access.at))

@@ -1,4 +1,4 @@
-"""The money of two contents as old, new and difference."""
+"""Builds tables of the old budget, the new budget and the difference, by project and by year."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ _MOST_PROJECTS: Final = 10
 
 
 class Row(NamedTuple):
-    """Satang before and after; None where it was not there."""
+    """A budget in satang before and after. An amount is None if that version lacks the entry."""
 
     name: str
     before: int | None
     after: int | None
     address: str = ""
-    note: str = ""  # what the difference does not show
+    note: str = ""  # a change that the difference does not show
 
     @property
     def more(self) -> int:
@@ -34,14 +34,14 @@ class Row(NamedTuple):
 
 
 def by_project(compared: Compared, new: Opened) -> list[Row]:
-    """Return the projects whose money changes most, then all others together; nothing where none does."""
-    moving = [one for one in compared.changes if one.satang or _has_other_years(compared, one)]
-    rows = [_row(compared, one, new) for one in moving[:_MOST_PROJECTS]]
-    others = len({one.uid for side in (compared.old, compared.new) for one in side.every(Project)}) - len(rows)
+    """Return the projects with the largest budget changes and one row for the rest, if any budget changed."""
+    budget_changes = [change for change in compared.changes if change.satang or _has_other_years(compared, change)]
+    rows = [_row(compared, change, new) for change in budget_changes[:_MOST_PROJECTS]]
+    others = len({project.uid for side in (compared.old, compared.new) for project in side.every(Project)}) - len(rows)
     if rows and others:
-        before = compared.before - sum(one.before or 0 for one in rows)
-        after = compared.after - sum(one.after or 0 for one in rows)
-        unnamed = len(moving) - len(rows)
+        before = compared.before - sum(row.before or 0 for row in rows)
+        after = compared.after - sum(row.after or 0 for row in rows)
+        unnamed = len(budget_changes) - len(rows)
         note = _("budget has changed in %(count)s of them", count=number(unnamed)) if unnamed else ""
         rows.append(Row(_("The other projects: %(count)s", count=number(others)), before, after, note=note))
     return rows
@@ -58,7 +58,7 @@ def _row(compared: Compared, change: Change, new: Opened) -> Row:
 
 
 def by_year(compared: Compared) -> list[Row]:
-    """Return each year; nothing where all are the same."""
+    """Return one row for each year, or no rows if no year's budget changed."""
     old, new = compared.years
     rows = [Row(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
-    return rows if any(one.more for one in rows) else []
+    return rows if any(row.more for row in rows) else []

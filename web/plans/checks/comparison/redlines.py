@@ -1,4 +1,4 @@
-"""One object before and after: its texts word by word, its figures as old, new and difference."""
+"""Compares two versions of a content object, its texts word by word and its figures year by year."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Line(NamedTuple):
 
 
 class Figure(NamedTuple):
-    """A year of an amount or an indicator; what is not there is empty."""
+    """One year of an amount or an indicator. A missing value is an empty string."""
 
     year: str
     old: str
@@ -43,7 +43,7 @@ class Figure(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Redline:
-    """All in which one object differs, without its parts."""
+    """All differences in one object, excluding its parts."""
 
     uid: str
     kind: str
@@ -54,77 +54,99 @@ class Redline:
 
 
 def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> list[Redline]:
-    """Return an object, if it differs, and the parts of a project that do; with `below`, those of any object."""
-    sides = [one for one in (new, old) if uid in one.items]
-    is_whole = below or any(isinstance(one.items[uid].body, Project) for one in sides)
-    was, now = (
-        {one.uid: one for one in (side.within(uid) if is_whole else [side.items[uid]])} if side in sides else {}
+    """Return the redlines of an object and, for a project or with `below`, of its parts that differ."""
+    sides = [side for side in (new, old) if uid in side.items]
+    includes_parts = below or any(isinstance(side.items[uid].body, Project) for side in sides)
+    old_objects, new_objects = (
+        {one.uid: one for one in (side.within(uid) if includes_parts else [side.items[uid]])} if side in sides else {}
         for side in (old, new)
     )
-    found = (_redline(old, was.get(one), new, now.get(one)) for one in {**now, **was})
-    return [one for one in found if one.lines or one.figures]
+    candidates = (
+        _redline(old, old_objects.get(key), new, new_objects.get(key)) for key in {**new_objects, **old_objects}
+    )
+    return [redline for redline in candidates if redline.lines or redline.figures]
 
 
-def _redline(old: Content, was: Item[Body] | None, new: Content, now: Item[Body] | None) -> Redline:
-    item = now or was
-    assert item is not None
-    act = Act.ADDED if was is None else Act.REMOVED if now is None else Act.CHANGED
-    found = Redline(item.uid, str(KINDS[item.body.kind]), name_of(item), act, (), ())
-    if was is not None and now is not None:
-        if (was.parent, was.body) == (now.parent, now.body):
-            return found
-        if later := years_later(old, new):
-            was = replace(was, body=moved(was.body, later))
-    before, after = _texts(old, was), _texts(new, now)
-    if was is None or now is None or was.parent == now.parent:
+def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_object: Item[Body] | None) -> Redline:
+    content_object = new_object or old_object
+    assert content_object is not None
+    action = Act.ADDED if old_object is None else Act.REMOVED if new_object is None else Act.CHANGED
+    redline = Redline(content_object.uid, str(KINDS[content_object.body.kind]), name_of(content_object), action, (), ())
+    if old_object is not None and new_object is not None:
+        if (old_object.parent, old_object.body) == (new_object.parent, new_object.body):
+            return redline
+        if year_shift := years_later(old, new):
+            old_object = replace(old_object, body=moved(old_object.body, year_shift))
+    before, after = _texts(old, old_object), _texts(new, new_object)
+    if old_object is None or new_object is None or old_object.parent == new_object.parent:
         for side in (before, after):
             side.pop(_("Location in the plan"), None)
     pairs = [(title, before.get(title, ""), after.get(title, "")) for title in {**after, **before}]
-    lines = [Line(title, in_one(one, other)) for title, one, other in pairs if one != other]
-    if was and now and _order(was.body) != _order(now.body):
+    lines = [Line(title, in_one(old_text, new_text)) for title, old_text, new_text in pairs if old_text != new_text]
+    if old_object and new_object and _order(old_object.body) != _order(new_object.body):
         lines.append(Line(_("Ranking"), in_one("", _("moved elsewhere"))))
-    lines += _chapter_lines(old, was, new, now)
+    lines += _chapter_lines(old, old_object, new, new_object)
     differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.pieces)]
-    return replace(found, lines=differing, figures=list(_figures(was, now)))
+    return replace(redline, lines=differing, figures=list(_figures(old_object, new_object)))
 
 
 def _order(body: Body) -> int | None:
     return body.request.order if isinstance(body, Project) and body.request else None
 
 
-def _texts(content: Content, item: Item[Body] | None) -> dict[str, str]:
-    if item is None:
+def _texts(content: Content, content_object: Item[Body] | None) -> dict[str, str]:
+    if content_object is None:
         return {}
-    said, body = told(content, item, with_parts=False), item.body
+    description, body = told(content, content_object, with_parts=False), content_object.body
     texts: defaultdict[str, list[str]] = defaultdict(list)
     texts[_("Name")].append(body.name)
-    texts[_("Location in the plan")].append(said.above or _("at the top level of the plan"))
-    for title, text in said.facts:
+    texts[_("Location in the plan")].append(description.above or _("at the top level of the plan"))
+    for title, text in description.facts:
         texts[str(title)].append(text)
     for place in body.places if isinstance(body, Project | Activity) else ():
         if place.latitude is not None:
             texts[_("Coordinates")].append(f"{without_exponent(place.latitude)}, {without_exponent(place.longitude)}")
-    return {title: "\n".join(some) for title, some in texts.items()}
+    return {title: "\n".join(lines) for title, lines in texts.items()}
 
 
-def _chapter_lines(old: Content, was: Item[Body] | None, new: Content, now: Item[Body] | None) -> Iterator[Line]:
-    blocks = (one.body.blocks if one and isinstance(one.body, Section) else () for one in (was, now))
-    for title, one in titled_differences(*blocks):
-        sides = zip((Edit.REMOVED, Edit.ADDED), (old, new), one.images, strict=True)
-        images = [(edit, content.frame.plan, image) for edit, content, some in sides for image in some]
-        whole = [(text, edit) for text, edit in ((one.old, Edit.REMOVED), (one.new, Edit.ADDED)) if text]
-        yield Line(title, whole if one.aspect in {"image", "link", "span"} else in_one(one.old, one.new), images)
+def _chapter_lines(
+    old: Content, old_object: Item[Body] | None, new: Content, new_object: Item[Body] | None
+) -> Iterator[Line]:
+    blocks = (
+        version.body.blocks if version and isinstance(version.body, Section) else ()
+        for version in (old_object, new_object)
+    )
+    for title, difference in titled_differences(*blocks):
+        sides = zip((Edit.REMOVED, Edit.ADDED), (old, new), difference.images, strict=True)
+        images = [(edit, content.frame.plan, image) for edit, content, side_images in sides for image in side_images]
+        whole_texts = [
+            (text, edit) for text, edit in ((difference.old, Edit.REMOVED), (difference.new, Edit.ADDED)) if text
+        ]
+        yield Line(
+            title,
+            whole_texts if difference.aspect in {"image", "link", "span"} else in_one(difference.old, difference.new),
+            images,
+        )
 
 
-def _figures(was: Item[Body] | None, now: Item[Body] | None) -> Iterator[tuple[str, list[Figure]]]:
-    before, after = (dict(figures_of(one.body)) if one else {} for one in (was, now))
+def _figures(old_object: Item[Body] | None, new_object: Item[Body] | None) -> Iterator[tuple[str, list[Figure]]]:
+    before, after = (dict(figures_of(version.body)) if version else {} for version in (old_object, new_object))
     for title in {**after, **before}:
         old, new, rows = before.get(title, {}), after.get(title, {}), []
         for year in sorted({*old, *new}):
-            (one, said), (other, says) = old.get(year, (None, "")), new.get(year, (None, ""))
-            if said != says:
-                is_money = isinstance((now or was).body, Activity)  # type: ignore[union-attr]  # one has figures
-                more = (other or 0) - (one or 0) if is_money or None not in (one, other) else 0
-                rows.append(Figure(year_words(year), said, says, f"{'+' * (more > 0)}{number(more)}" if more else ""))
+            (old_value, old_text), (new_value, new_text) = old.get(year, (None, "")), new.get(year, (None, ""))
+            if old_text != new_text:
+                is_money = isinstance((new_object or old_object).body, Activity)  # type: ignore[union-attr]  # one has figures
+                difference = (
+                    (new_value or 0) - (old_value or 0) if is_money or None not in (old_value, new_value) else 0
+                )
+                rows.append(
+                    Figure(
+                        year_words(year),
+                        old_text,
+                        new_text,
+                        f"{'+' * (difference > 0)}{number(difference)}" if difference else "",
+                    )
+                )
         if rows:
             yield title, rows

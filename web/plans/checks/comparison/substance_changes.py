@@ -1,4 +1,4 @@
-"""The proposal whether the substance has changed: beside the question to the writers, and before those who decide."""
+"""Assesses whether a change to a plan is substantive, for its drafters and its reviewers."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ _RETURNING: Final = (COMMITTEE, SIGNING, "screen", "regional_review")
 
 
 class Proposed(NamedTuple):
-    """What the comparison says of the substance, and why."""
+    """The automatic assessment of whether a change is substantive, with its reasons."""
 
     has_changed: bool
     reasons: Sequence[str]
-    called: str = ""  # what it was compared with
-    address: str = ""  # of that comparison
+    called: str = ""  # the label of the baseline
+    address: str = ""  # the URL of the comparison
     others: Sequence[Proposed] = ()  # further comparisons with the same result
     has_changed_tables: bool = False
 
     @property
     def needs_reading(self) -> bool:
         """Whether nothing that is measured has changed enough, but a person must judge changed tables."""
-        return not self.has_changed and any(one.has_changed_tables for one in (self, *self.others))
+        return not self.has_changed and any(assessment.has_changed_tables for assessment in (self, *self.others))
 
     @property
     def headline(self) -> str:
@@ -51,7 +51,7 @@ class Proposed(NamedTuple):
 
 
 def proposal(compared: Compared, settings: Settings) -> Proposed:
-    """Return it of two contents, by the thresholds of an installation."""
+    """Assess a comparison against the installation's thresholds."""
     thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
     substance = substance_of(compared, thresholds)
     return Proposed(
@@ -66,33 +66,33 @@ def proposed_of(read: Reading, document: Document, edition: Edition | None) -> P
     baselines = baselines_of(read.session, document, edition) if edition else []
     if edition is None or not baselines or not (new := readable_bytes(read, edition)):
         return None
-    sides, found = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id)), []
+    finder, assessments = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id)), []
     for baseline in baselines:
-        if old := sides.of(baseline.edition):
-            address = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)
-            called = f"{old.called} ({_('approved by the committee')})" if baseline.is_approved else old.called
-            proposed = proposal(compared_once(old.written, new.file), composition().settings)
-            found.append(proposed._replace(called=called, address=address))
+        if old := finder.of(baseline.edition):
+            url = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)
+            label = f"{old.called} ({_('approved by the committee')})" if baseline.is_approved else old.called
+            assessment = proposal(compared_once(old.written, new.file), composition().settings)
+            assessments.append(assessment._replace(called=label, address=url))
     # Below the thresholds only the first comparison shows its figures, and the committee's edition is the newer one.
-    deciding = [one for one in found if one.has_changed] or found[::-1]
+    deciding = [result for result in assessments if result.has_changed] or assessments[::-1]
     return deciding[0]._replace(others=deciding[1:]) if deciding else None
 
 
 @blueprint.app_template_global()
 def way_to_consult(task: Task) -> str:
-    """Return what whoever decides in a task can do about a change of substance; nothing where it returns no plan."""
+    """Explain how a reviewer can request a new consultation. Return "" if the task cannot return the plan."""
     if task.element_id not in _RETURNING:
         return ""
-    told = _(
+    advice = _(
         "To have this edition consulted on, send the plan back and say so. "
         "Its writers are then asked whether the substance has changed; if they say yes, a consultation follows."
     )
-    return str(told)
+    return str(advice)
 
 
 @blueprint.app_template_global()
 def substance_proposed(task: Task, number: int | None) -> Proposed | None:
-    """Return it of the edition that is chosen in the form of a task."""
+    """Assess the edition that is selected in a task's form."""
     with reading_at_hand() as read:
         if number is None or not task.business_key or not has_content(read.session, task.business_key):
             return None

@@ -1,4 +1,4 @@
-"""What has changed between two contents, in a few plain sentences; and why that may be a change of substance."""
+"""Summarises the changes between two versions in sentences, and explains whether they are substantive."""
 
 from __future__ import annotations
 
@@ -22,49 +22,50 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.working_copy import Act
 
 ACTS: Final = (Act.ADDED, Act.REMOVED, Act.MOVED, Act.CHANGED)
-"""In the order in which they are told."""
+"""The order in which the kinds of change are reported."""
 _FRAME: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
-"""Of these it is also told that they are the same."""
+"""The kinds of object for which the summary also reports that nothing changed."""
 _WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
 _MOST_KINDS: Final = 5
 _LONGEST_NAME: Final = 70
+# 0.01 million baht, in satang
 _SECOND_PLACE: Final = 10**6
 
 
 def sentences(compared: Compared) -> list[str]:
-    """Return them, that of the money first; none where nothing has changed."""
+    """Return the summary sentences, starting with the budget. Return none if nothing changed."""
     if not compared.changes:
         return []
     kinds = _by_kind(compared.changes)
-    told = [*_headline(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
+    lines = [*_headline(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
     if others := sum(map(len, kinds[_MOST_KINDS:])):
-        told.append(_("Further changes: %(count)s.", count=number(others)))
-    if same := _untouched(compared, compared.changes, _FRAME):
-        told.append(_("No change in: %(kinds)s.", kinds=same))
-    if later := years_later(compared.old, compared.new):
-        told.append(
-            _("The periods are %(count)s years apart. Shifted years do not count as a change.", count=abs(later))
+        lines.append(_("Further changes: %(count)s.", count=number(others)))
+    if unchanged_kinds := _untouched(compared, compared.changes, _FRAME):
+        lines.append(_("No change in: %(kinds)s.", kinds=unchanged_kinds))
+    if year_shift := years_later(compared.old, compared.new):
+        lines.append(
+            _("The periods are %(count)s years apart. Shifted years do not count as a change.", count=abs(year_shift))
         )
-    return told
+    return lines
 
 
 def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
-    """Return what speaks for a change of substance; where nothing does, what was looked at."""
+    """Return the reasons why a change is substantive or, if it is not, the measures that were checked."""
     money, projects = substance.money, substance.projects
     shares = {
         _shifted(substance): money,
         _("Projects added or removed: %(count)s", count=number(projects.changed)): projects,
     }
     if substance.has_changed:
-        over = (_share(what, one) for what, one in shares.items() if one.is_over)
+        over = (_share(description, share) for description, share in shares.items() if share.is_over)
         return [*map(_of_kind, _by_kind(substance.changes)), *over]
-    same = _untouched(compared, (), kinds)
-    told = [_("No change of substance in: %(kinds)s.", kinds=same)] if same else []
-    return told + [_share(what, one) for what, one in shares.items() if one.of]
+    unchanged_kinds = _untouched(compared, (), kinds)
+    lines = [_("No change of substance in: %(kinds)s.", kinds=unchanged_kinds)] if unchanged_kinds else []
+    return lines + [_share(description, share) for description, share in shares.items() if share.of]
 
 
 def amount(satang: int, beside: int = 0) -> str:
-    """Return money as it is spoken of: in millions where two places say it exactly, and the one `beside` it too."""
+    """Format an amount, in million baht if two decimals are exact for both it and `compared_with`."""
     if satang < MILLION_BAHT or satang % _SECOND_PLACE or beside % _SECOND_PLACE:
         return str(_("%(baht)s baht", baht=format_baht(satang)))
     return str(_("%(millions)s million baht", millions=format_trimmed(to_million_baht(satang))))
@@ -76,8 +77,10 @@ def _shifted(substance: Substance) -> str:
         both = _(
             "Project budgets rise by %(gained)s and fall by %(lost)s in total; the larger amount is compared with the"
             " previous %(total)s",
-            gained=gained, lost=lost, total=total,
-        )  # fmt: skip
+            gained=gained,
+            lost=lost,
+            total=total,
+        )
         return str(both)
     if substance.gained:
         return str(
@@ -105,70 +108,77 @@ def _headline(compared: Compared) -> Iterator[str]:
 
 
 def _money(compared: Compared) -> str:
-    more, total = compared.after - compared.before, amount(compared.after)
-    if more > 0:
-        return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(more), total=total))
-    if more < 0:
-        return str(_("The plan's budget falls by %(amount)s to %(total)s.", amount=amount(-more), total=total))
+    increase, total = compared.after - compared.before, amount(compared.after)
+    if increase > 0:
+        return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(increase), total=total))
+    if increase < 0:
+        return str(_("The plan's budget falls by %(amount)s to %(total)s.", amount=amount(-increase), total=total))
     return str(_("The plan's budget stays at %(total)s.", total=total))
 
 
 def _largest(compared: Compared) -> Iterator[str]:
-    """Yield the project that stays and whose money changes most."""
-    if one := next((one for one in compared.changes if one.act is Act.CHANGED and one.satang), None):
-        old, new = (asked_for(side, one.item.uid) or 0 for side in (compared.old, compared.new))
+    """Yield a sentence about the existing project whose budget changed most, if there is one."""
+    if largest := next((one for one in compared.changes if one.act is Act.CHANGED and one.satang), None):
+        old, new = (asked_for(side, largest.item.uid) or 0 for side in (compared.old, compared.new))
         before, after = amount(old, new), amount(new, old)
         yield _(
-            "The budget of “%(name)s” goes from %(before)s to %(after)s.", name=_name(one), before=before, after=after
+            "The budget of “%(name)s” goes from %(before)s to %(after)s.",
+            name=_name(largest),
+            before=before,
+            after=after,
         )
 
 
 def _by_kind(changes: Iterable[Change]) -> list[list[Change]]:
-    found: defaultdict[Kind, list[Change]] = defaultdict(list)
-    for one in changes:
-        found[one.item.body.kind].append(one)
-    return [found[kind] for kind in _WEIGHTIEST_FIRST if kind in found]
+    groups: defaultdict[Kind, list[Change]] = defaultdict(list)
+    for change in changes:
+        groups[change.item.body.kind].append(change)
+    return [groups[kind] for kind in _WEIGHTIEST_FIRST if kind in groups]
 
 
 def _of_kind(changes: Sequence[Change]) -> str:
     return " ".join(_of_act(act, some) for act in ACTS if (some := [one for one in changes if one.act is act]))
 
 
-def _of_act(act: Act, changes: Sequence[Change]) -> str:
+def _of_act(action: Act, changes: Sequence[Change]) -> str:
     kind, count = KINDS[changes[0].item.body.kind], len(changes)
-    which = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
-    if act is Act.ADDED:
-        return str(_("Added: %(kind)s %(which)s.", kind=kind, which=which))
-    if act is Act.REMOVED:
-        return str(_("Removed: %(kind)s %(which)s.", kind=kind, which=which))
-    if act is Act.MOVED:
-        return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=which))
-    return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=which))
+    name_or_count = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
+    if action is Act.ADDED:
+        return str(_("Added: %(kind)s %(which)s.", kind=kind, which=name_or_count))
+    if action is Act.REMOVED:
+        return str(_("Removed: %(kind)s %(which)s.", kind=kind, which=name_or_count))
+    if action is Act.MOVED:
+        return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=name_or_count))
+    return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=name_or_count))
 
 
 def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[str]) -> str:
-    """Name those of some kinds that the plan has, and that none of the changes is of."""
+    """List the given kinds that occur in the plan and are not affected by any of the changes."""
     new = compared.new
-    there = {one.body.kind for one in new.items.values() if one.body.kind in kinds and is_of_the_plan(new, one)}
-    there -= {one.item.body.kind for one in changes}
-    return with_and([str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in there])
+    unchanged = {
+        content_object.body.kind
+        for content_object in new.items.values()
+        if content_object.body.kind in kinds and is_of_the_plan(new, content_object)
+    }
+    unchanged -= {change.item.body.kind for change in changes}
+    return with_and([str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in unchanged])
 
 
-def _share(what: str, share: Share) -> str:
+def _share(description: str, share: Share) -> str:
     if not share.of:
-        return what
-    facts = {"what": what, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
+        return description
+    facts = {"what": description, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
     if share.is_over:
         return str(_("%(what)s, or %(share)s per cent: over the threshold of %(threshold)s.", **facts))
     return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))
 
 
 def _per_cent(share: Share) -> Decimal:
-    """Round to two places; to more where what is over the threshold would read as the threshold."""
-    exact, place = Decimal(100 * share.changed) / share.of, Decimal("0.01")
-    while (shown := exact.quantize(place, ROUND_HALF_UP)) == share.threshold and share.is_over:
-        place /= 10
-    return shown
+    """Round to two decimals, or to more if a share above the threshold would otherwise look equal to it."""
+    exact, precision = Decimal(100 * share.changed) / share.of, Decimal("0.01")
+    while (rounded := exact.quantize(precision, ROUND_HALF_UP)) == share.threshold and share.is_over:
+        precision /= 10
+    return rounded
 
 
 def _name(change: Change) -> str:

@@ -1,4 +1,4 @@
-"""All that differs between an edition and an earlier content, on a page; and the redline of one of its objects."""
+"""The pages that compare an edition with earlier content, as a whole or for one object."""
 
 from __future__ import annotations
 
@@ -36,67 +36,81 @@ from workflows.plans.queries.remarks import ObservationView
 @blueprint.get("/plans/<cycle>/<unit>/compare")
 @signed_in
 def compare_newest(cycle: str, unit: str) -> Response:
-    """Lead whoever reads a working copy to what has changed in it."""
+    """Redirect a reader of the working copy to the comparison for its newest edition."""
     with reading() as read:
-        found = readable_contents(read, workspace(read, cycle, unit, false()).document)
-    if not found:
+        editions = readable_contents(read, workspace(read, cycle, unit, false()).document)
+    if not editions:
         flash(_("Nothing is written here yet."), "due")
         return redirect(url_for("writing.index", cycle=cycle, unit=unit), code=303)
-    return redirect(url_for("findings.compare", cycle=cycle, unit=unit, file_id=found[-1][1].id), code=303)
+    return redirect(url_for("findings.compare", cycle=cycle, unit=unit, file_id=editions[-1][1].id), code=303)
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/compare")
 @signed_in
 def compare(cycle: str, unit: str, file_id: int) -> Response:
-    """Show the changes `since` an earlier content to whoever reads both: `about` one object, `whole` with all texts."""
-    asked = request.args
+    """Show the changes since the baseline `since`, to a user who may read both versions.
+
+    The query parameter `about` selects one object, and `whole` adds all changed texts.
+    """
+    parameters = request.args
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         sides = Sides(read, document, edition, file)
-        if address := _other_pair(document, edition, sides):
-            return redirect(address, code=303)
+        if url := _other_pair(document, edition, sides):
+            return redirect(url, code=303)
         try:
-            written = bytes_of(read.session, file)
+            content_bytes = bytes_of(read.session, file)
         except SealBroken:
             return damaged(file)
-        earlier = sides.earlier(asked.get("since", ""))
-        here = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
-        shown: dict[str, Any] = {
-            "document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit, "sides": sides,
-            "earlier": earlier, "here": partial(here, since=earlier.key) if earlier else here,
-        }  # fmt: skip
+        earlier = sides.earlier(parameters.get("since", ""))
+        page_url = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
+        context: dict[str, Any] = {
+            "document": document,
+            "edition": edition,
+            "file": file,
+            "cycle": cycle,
+            "unit": unit,
+            "sides": sides,
+            "earlier": earlier,
+            "here": partial(page_url, since=earlier.key) if earlier else page_url,
+        }
         if earlier is not None:
-            shown |= _one(earlier, written) if "about" in asked else _all(read, document, file, earlier, written)
-        is_part = bool(request.headers.get("HX-Request"))
-        page = render_template("findings/_compared.html" if is_part else "findings/compare.html", **shown)
-    if earlier and earlier.file and asked.keys() & {"about", "whole"}:
+            context |= (
+                _one(earlier, content_bytes)
+                if "about" in parameters
+                else _all(read, document, file, earlier, content_bytes)
+            )
+        is_fragment = bool(request.headers.get("HX-Request"))
+        page = render_template("findings/_compared.html" if is_fragment else "findings/compare.html", **context)
+    if earlier and earlier.file and parameters.keys() & {"about", "whole"}:
         write_down(earlier.file, ReadingWay.COMPARED, goes_on=True)
-    write_down(file, ReadingWay.SHOWN, goes_on=bool(asked.keys() & {"page", "about", "whole"}))
+    write_down(file, ReadingWay.SHOWN, goes_on=bool(parameters.keys() & {"page", "about", "whole"}))
     return make_response(page)
 
 
 @blueprint.app_template_global()
 def proof_address(remark: ObservationView) -> str:
-    """Return where the redline of the object of a closed remark stands; nothing where it has none."""
+    """Return the URL of the redline of a closed remark's object, or "" if there is none."""
     if remark.about is None or remark.closed_document_id is None:
         return ""
     with reading_at_hand() as read:
         raised, closed = (
-            read.session.get_one(Document, one) for one in (remark.document_id, remark.closed_document_id)
+            read.session.get_one(Document, document_id)
+            for document_id in (remark.document_id, remark.closed_document_id)
         )
         old, new = (
-            next((file for one, file in contents_of(read.session, plan) if one.number == number), None)
+            next((file for edition, file in contents_of(read.session, plan) if edition.number == number), None)
             for plan, number in ((raised, remark.raised_on), (closed, remark.closed_in))
         )
     if old is None or new is None:
         return ""
-    asked = {**place_of(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
-    return url_for("findings.compare", file_id=new.id, **asked)
+    parameters = {**place_of(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
+    return url_for("findings.compare", file_id=new.id, **parameters)
 
 
 def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
-    """Return the address of the pair that was chosen, the later edition's, where that is another page."""
+    """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
     numbers, since = {str(number): number for number in sides.own}, request.args.get("since", "")
     until = numbers.get(request.args.get("edition", ""), edition.number)
     if numbers.get(since, 0) > until:
@@ -106,25 +120,25 @@ def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
     return url_for("findings.compare", **place_of(document.plan_key), file_id=sides.own[until][1].id, since=since)
 
 
-def _one(earlier: Earlier, written: bytes) -> dict[str, Any]:
+def _one(earlier: Earlier, content_bytes: bytes) -> dict[str, Any]:
     uid = request.args["about"]
-    old, new = one_of_both(earlier.written, written, uid)
-    item = new.items.get(uid) or old.items.get(uid)
-    found = redlines(old, new, uid, below="below" in request.args)
-    return {"about": uid, "name": name_of(item) if item else "", "found": found}
+    old, new = one_of_both(earlier.written, content_bytes, uid)
+    content_object = new.items.get(uid) or old.items.get(uid)
+    object_redlines = redlines(old, new, uid, below="below" in request.args)
+    return {"about": uid, "name": name_of(content_object) if content_object else "", "found": object_redlines}
 
 
-def _all(read: Reading, document: Document, file: PlanFile, earlier: Earlier, written: bytes) -> dict[str, Any]:
-    compared = side_by_side(earlier.written, written)
+def _all(read: Reading, document: Document, file: PlanFile, earlier: Earlier, content_bytes: bytes) -> dict[str, Any]:
+    compared = side_by_side(earlier.written, content_bytes)
     if request.headers.get("HX-Request"):
         proposed = proposed_of(read, document, read.session.get_one(Edition, file.edition_id))
         return {"changes": differences(read, document, compared, file.id, ()), "proposed": proposed}
-    part = offset_page("page", len(compared.changes))
-    listed = part.slice(sorted(compared.changes, key=lambda one: ACTS.index(one.act)))
+    pagination = offset_page("page", len(compared.changes))
+    listed = pagination.slice(sorted(compared.changes, key=lambda change: ACTS.index(change.act)))
     return {
         "changes": differences(read, document, compared, file.id, listed),
-        "part": part,
-        "counts": Counter(one.act for one in compared.changes),
+        "part": pagination,
+        "counts": Counter(change.act for change in compared.changes),
         "proposed": proposal(compared, composition().settings),
         "by_project": money_differences.by_project(compared, Opened(compared.new, file.id)),
         "by_year": money_differences.by_year(compared),
