@@ -46,15 +46,14 @@ def attached_slots(read: Reading, task: Task) -> Contribution | None:
     if document is None:
         return None
     agency_uploads = agency_files.sent_to(read.session, document, current_user.actor)
-    is_own_unit, senders = (
-        reader_of(current_user.actor.capacity, document) is Reader.OWN,
-        {file.unit for file in agency_uploads},
-    )
+    is_own_unit = reader_of(current_user.actor.capacity, document) is Reader.OWN
+    senders = {file.unit for file in agency_uploads}
     agencies = owed_to(read.session, document) if is_own_unit or senders else ()
     returned = [row for row in agencies if row.returned_at and (is_own_unit or row.unit in senders)]
     if not returned:
         return None
-    title, is_subject = str(_("What the offices have sent")), task.element_id in {"close_collection", "analysis"}
+    title = str(_("What the offices have sent"))
+    is_subject = task.element_id in {"close_collection", "analysis"}
     panel_context = {"returned": returned, "sent": agency_uploads, "key": key, "is_subject": is_subject}
     return Contribution("plans/slots/sent_files.html", panel_context, title)
 
@@ -75,7 +74,8 @@ def attach(task_id: str) -> AnyResponse:
             return _answer(task_id, wrong=errors, status=503 if incoming.unavailable else 422)
 
         def store_files(uow: UnitOfWork) -> None:
-            data_return, quota = _owed(uow, claim_for_work(uow, task_id)), composition().settings.plan_quota
+            data_return = _owed(uow, claim_for_work(uow, task_id))
+            quota = composition().settings.plan_quota
             for name, file in incoming.files:
                 agency_files.attach(
                     uow.session, data_return, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now

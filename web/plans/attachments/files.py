@@ -71,7 +71,8 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         document = visible_document(read, current_user, key)
         _to_draft(document)
         is_answering_body = is_answering(read.session, document)
-        upload_options, uploads = Wanted.from_form(), sent_files()
+        upload_options = Wanted.from_form()
+        uploads = sent_files()
         old_file = read.session.get(PlanFile, upload_options.replaces) if upload_options.replaces is not None else None
         replacement_role = (
             upload_options.kind_instead_of(FileRole(old_file.role))
@@ -81,10 +82,8 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     problems = upload_options.problems(uploads)
     if problems or upload_options.role is None:
         return _refused(key, upload_options, problems)
-    role, for_whole_plan = (
-        replacement_role or upload_options.role,
-        upload_options.whole_plan or (is_answering_body and upload_options.goes_with_an_answer),
-    )
+    role = replacement_role or upload_options.role
+    for_whole_plan = upload_options.whole_plan or (is_answering_body and upload_options.goes_with_an_answer)
     with receiving(composition().files, uploads, role) as incoming:
         if incoming.problems:
             return _refused(key, upload_options, incoming.problems, status=503 if incoming.unavailable else 422)
@@ -169,7 +168,8 @@ def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
 
 def answer_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> AnyResponse:
     """Log the access, then send a file's bytes, which have already been verified."""
-    name, is_inline = file.name, file.media_type == PDF and request.args.get("show") == "1"
+    name = file.name
+    is_inline = file.media_type == PDF and request.args.get("show") == "1"
     range_start = request.range.ranges[0][0] if request.range is not None else 0
     try:
         if isinstance(file, PlanFile):

@@ -20,7 +20,8 @@ def alarm(file: PlanFile, actor: Actor | None = None) -> None:
 
     This needs its own transaction, because the request that found the file is rejected or read-only.
     """
-    file_id, sha256 = file.id, file.sha256
+    file_id = file.id
+    sha256 = file.sha256
 
     @after_this_request
     def afterwards(answer: Response) -> Response:

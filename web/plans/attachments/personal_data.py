@@ -95,5 +95,6 @@ def _located(finding: Finding) -> str:
 
 
 def _listed(texts: list[str]) -> str:
-    listed, more = ", ".join(texts[:_MOST_LISTED]), len(texts) - _MOST_LISTED
+    listed = ", ".join(texts[:_MOST_LISTED])
+    more = len(texts) - _MOST_LISTED
     return f"{listed} {_('and %(count)s more', count=more)}" if more > 0 else listed

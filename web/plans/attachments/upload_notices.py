@@ -35,7 +35,8 @@ def told_still_open(page: PlanPage, file_ids: Collection[int], replaced: str) ->
     closed = [file for file in _files(page) if file.id in file_ids and file.partners == "never"]
     if not closed:
         return ""
-    hashes, names = {file.sha256 for file in closed}, {replaced, *(file.name for file in closed)}
+    hashes = {file.sha256 for file in closed}
+    names = {replaced, *(file.name for file in closed)}
     open_copies = [
         file for file in _files(page) if file.partners != "never" and (file.sha256 in hashes or file.name in names)
     ]

@@ -28,7 +28,8 @@ LONGEST_REASON: Final = 1000
 @signed_in
 def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Withhold a file from partners, or let them read it again."""
-    key, withholds = plan_key(cycle, unit), request.form.get("act") != "open"
+    key = plan_key(cycle, unit)
+    withholds = request.form.get("act") != "open"
     with reading() as read:
         document = visible_document(read, current_user, key)
         if not may_draft(current_user, document):

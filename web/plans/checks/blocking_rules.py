@@ -55,7 +55,8 @@ def save_rules() -> Response | tuple[str, int]:
     step = _step(request.values)
     with reading() as read:
         command = _command(read, step, request.form)
-    chosen_demands, reason = {Gap(rule.code): rule.demand for rule in command.rules}, command.reason
+    chosen_demands = {Gap(rule.code): rule.demand for rule in command.rules}
+    reason = command.reason
     if (command.relaxes or reason) and (problem := reason_problem(reason)):
         return _page(chosen_demands, reason=reason, problem=problem), 422
     try:
@@ -69,13 +70,12 @@ def save_rules() -> Response | tuple[str, int]:
 
 
 def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
-    step_changes = [
-        RuleChange(step, str(gap), Demand(before), Demand(after))
-        for gap in Gap
-        if (after := form.get(f"ask:{gap}", "")) in set(Demand)
-        and (before := form.get(f"was:{gap}", "")) in set(Demand)
-        and after != before
-    ]
+    step_changes: list[RuleChange] = []
+    for gap in Gap:
+        after = form.get(f"ask:{gap}", "")
+        before = form.get(f"was:{gap}", "")
+        if after in set(Demand) and before in set(Demand) and after != before:
+            step_changes.append(RuleChange(step, str(gap), Demand(before), Demand(after)))
     rules_by_step = {
         other: rules_at(read.session, other) for other in HANDING_OVER if other != step and "everywhere" in form
     }

@@ -155,14 +155,16 @@ def _shared_columns(rows: Sequence[Row]) -> dict[str, Mapping[str, str] | None]:
 
 
 def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "") -> str:
-    cause, entered = request.args.get("cause", ""), _entered()
+    cause = request.args.get("cause", "")
+    entered = _entered()
     with reading() as read:
         space = workspace(read, cycle, unit)
         rows = rows_to_fix(read.session, space.document, space.content, cause)
         options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
         url = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
         pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MOST_OPTIONS // options)))
-        selected, shared = set(request.form.getlist("row")), _shared_columns(rows)
+        selected = set(request.form.getlist("row"))
+        shared = _shared_columns(rows)
         visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
         inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, column) for column in shared}
         names = (

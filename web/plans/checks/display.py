@@ -103,18 +103,13 @@ def shown(
     blocked = set(blocking(findings, rules)) if rules else set()
     people = {finding.answer.by for finding in findings if finding.answer is not None}
     names = directory().names_then(read.session, people) if people else None
-    views = [
-        Shown(
-            one,
-            content,
-            blocks=one in blocked,
-            must_be_mended=rules is not None and rules[one.code].demand is Demand.REQUIRED,
-            by=names.shown(said.by, dt.datetime.combine(said.on, dt.time.max, BANGKOK))
-            if names and (said := one.answer)
-            else "",
-        )
-        for one in findings
-    ]
+    views: list[Shown] = []
+    for finding in findings:
+        must_be_fixed = rules is not None and rules[finding.code].demand is Demand.REQUIRED
+        answered_by = ""
+        if names and (answer := finding.answer):
+            answered_by = names.shown(answer.by, dt.datetime.combine(answer.on, dt.time.max, BANGKOK))
+        views.append(Shown(finding, content, blocks=finding in blocked, must_be_mended=must_be_fixed, by=answered_by))
     return sorted(views, key=lambda view: () if view.blocks else by_weight(view.finding))
 
 
@@ -133,7 +128,8 @@ def of_working_copy(
     rules = rules_on_the_way(read.session, get_document(read.session, content.frame.plan))
     project_gaps = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
-    trees, baselines = trees_of(read.session, content), baseline_findings(read.session, content)
+    trees = trees_of(read.session, content)
+    baselines = baseline_findings(read.session, content)
     live = live_findings(read.session, content) + lesson_findings(read.session, content)
     findings = all_findings(
         content, trees, of_projects=project_gaps, among=among, strays=strays, baselines=baselines, live=live

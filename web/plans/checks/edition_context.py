@@ -47,7 +47,9 @@ def replacing(document: Document, edition: Edition) -> Replacing | None:
     if edition.state == EditionState.DRAFT:
         return None
     with reading_at_hand() as read:
-        number, key, url = sent_last(read.session, document), document.plan_key, ""
+        number = sent_last(read.session, document)
+        key = document.plan_key
+        url = ""
         if number is None or number == edition.number:
             return None
         if (file := files_of_content(read.session, {key: number}).get(key)) is not None:
@@ -63,8 +65,11 @@ def deciding_on(document: Document, edition: Edition) -> Deciding | None:
     """Return the user's open task that decides on an edition, in its plan or in national review."""
     if edition.state == EditionState.DRAFT:
         return None
-    person_id, key = current_user.person_id, document.plan_key
-    keys = [key, *([place_of(key)["cycle"]] if document.state == DocumentState.SUBMITTED else [])]
+    person_id = current_user.person_id
+    key = document.plan_key
+    keys = [key]
+    if document.state == DocumentState.SUBMITTED:
+        keys.append(place_of(key)["cycle"])
     with reading_at_hand() as read:
         open_tasks = (
             candidate

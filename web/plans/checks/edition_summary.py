@@ -68,9 +68,9 @@ def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deci
     editions = editions_of(session, document) if is_unsigned or signs else ()
     missing = next((edition.missing for edition in editions if edition.number == number), ())
     return Shortfalls(
-        short_notices(rounds, number),
-        unheard_sectors(rounds, number),
-        [(submission, sent_as(read, submission)) for submission in waived],
+        short=short_notices(rounds, number),
+        unheard=unheard_sectors(rounds, number),
+        waived=[(submission, sent_as(read, submission)) for submission in waived],
         unsigned=missing if is_unsigned else (),
         lacks=missing if signs else (),
     )

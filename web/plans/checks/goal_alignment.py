@@ -49,7 +49,8 @@ def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[
     search_text = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
     with reading() as read:
         space = workspace(read, cycle, unit)
-        content, selected = space.content, space.content.items.get(request.args.get("uid", ""))
+        content = space.content
+        selected = space.content.items.get(request.args.get("uid", ""))
         trees = trees_of(read.session, content)
         served = defaultdict(list)
         for content_object in [selected] if selected else content.items.values():
@@ -100,7 +101,8 @@ def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
 def _links(content: Content, issue: Item[Body], project_counts: Counter[str]) -> list[tuple[str, int]]:
     if not isinstance(issue.body, Issue):
         return []
-    within, linked_uids = content.within(issue.uid), {link.uid for link in issue.body.links}
+    within = content.within(issue.uid)
+    linked_uids = {link.uid for link in issue.body.links}
     needs = [
         need
         for need in content.every(Need)

@@ -82,7 +82,8 @@ def pins(task_id: str) -> Response:
 @signed_in
 def pin(task_id: str) -> Response:
     """Pin a remark to an object, or remove one."""
-    uid, text = request.form.get("uid", ""), with_plain_lines(clean_text(request.form.get("text", ""))).strip()
+    uid = request.form.get("uid", "")
+    text = with_plain_lines(clean_text(request.form.get("text", ""))).strip()
     removes = request.form.get("remove")
     if removes is None and not 0 < len(text) <= LONGEST:
         problem = told_too_long(len(text), LONGEST) if text else _("Write the observation.")
@@ -148,7 +149,8 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             content, findings = examined(read.session, reviewed.file)
         except SealBroken:
             return damaged(reviewed.file)
-        findings_by_uid, pinned = defaultdict(list), defaultdict(list)
+        findings_by_uid = defaultdict(list)
+        pinned = defaultdict(list)
         for pending_pin in pending(read.session, reviewed.document, reviewed.edition, reviewed.body):
             pinned[pending_pin.uid].append(pending_pin)
         earlier = remarks_until(reviewed.document, reviewed.edition)
@@ -217,10 +219,10 @@ def sifted(content: Content, asked: Mapping[str, str], without: Collection[str])
     """Return the objects that match the filters. A district or amount implies projects, unless a kind is chosen."""
     if asked["about"] in content.items:
         return [candidate for candidate in content.within(asked["about"]) if candidate.uid not in without]
-    search_words, (minimum, maximum) = (
-        canonical(asked["q"]).lower().split(),
-        map(limits_of(asked).get, ("least", "most")),
-    )
+    search_words = canonical(asked["q"]).lower().split()
+    limits = limits_of(asked)
+    minimum = limits.get("least")
+    maximum = limits.get("most")
     by_money = minimum is not None or maximum is not None
     kind = asked["kind"] or (Project.kind if asked["area"] or by_money else "")
 

@@ -183,7 +183,8 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
 
 def content_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel above a decision form, with one plan's findings or with links to several plans."""
-    contents, body = _decided_contents(read, task), pinning_body(task)
+    contents = _decided_contents(read, task)
+    body = pinning_body(task)
     if not contents:
         return None
     editions = {content.document.id: content.edition for content in contents}
@@ -297,7 +298,8 @@ def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
 def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     """Compare an edition with the one that the body saw before, or else with the last announced plan."""
     edition = read.session.get_one(Edition, file.edition_id)
-    sides, seen = Sides(read, document, edition, file), contents_seen_before(read, task).get(document.plan_key)
+    sides = Sides(read, document, edition, file)
+    seen = contents_seen_before(read, task).get(document.plan_key)
     context: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
     if seen is not None:
         context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}

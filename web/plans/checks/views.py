@@ -48,13 +48,15 @@ class Cause:
 
 def causes_with_fixes(session: Session, content: Content, findings: Sequence[Shown]) -> list[Cause]:
     """Return the causes, starting with the ones that block submission."""
-    tables, names = Tables(session, content), Counter(name.field for name in as_named(content))
+    tables = Tables(session, content)
+    names = Counter(name.field for name in as_named(content))
     groups = kinds_among(sorted(findings, key=lambda view: (not view.blocks, by_seriousness(view.finding))))
     return [Cause(group, *_fix_of(group, tables, names)) for group in groups]
 
 
 def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> tuple[str, str]:
-    first, url_values = group.first, place_of(group.lines[0].content.frame.plan)
+    first = group.first
+    url_values = place_of(group.lines[0].content.frame.plan)
     if first.code in {Gap.UNMATCHED, Gap.PROJECT_WITHOUT_INDICATOR} and names[first.field]:
         label = _("Match names (%(count)s)", count=number(names[first.field]))
         return label, url_for("findings.names", **url_values, field=first.field)
@@ -85,8 +87,10 @@ def index(cycle: str, unit: str) -> str | Response:
 def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Dismiss a finding, record whether two projects are duplicates, or undo either."""
     with reading() as read:
-        plan, key = plan_to_write(read, cycle, unit).plan_key, request.form.get("finding", "")
-    reason, likeness_code = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
+        plan = plan_to_write(read, cycle, unit).plan_key
+        key = request.form.get("finding", "")
+    reason = clean_text(request.form.get("reason", "")).strip()
+    likeness_code = request.form.get("likeness", "")
     likeness = Likeness(likeness_code) if likeness_code in set(Likeness) else None
     if "reopen" in request.form:
         transact(lambda uow: finding_responses.reopen(uow, plan, key, seen=request.form.get("seen")))
@@ -108,7 +112,8 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
 
 
 def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
-    about, kind = request.args.get("about", ""), request.args.get("kind", "")
+    about = request.args.get("about", "")
+    kind = request.args.get("kind", "")
     with reading() as read:
         space = workspace(read, cycle, unit)
         findings = of_working_copy(read, space.content)
@@ -116,9 +121,15 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
             about = next((view.finding.uid for view in findings if view.finding.key == refused), "")
         waiting = [view for view in findings if view.finding.is_open or view.blocks]
         answered = [view for view in findings if view.finding.answer is not None]
+        if kind == "answered":
+            candidates = answered
+        elif about:
+            candidates = findings
+        else:
+            candidates = waiting
         chosen = [
             view
-            for view in (answered if kind == "answered" else findings if about else waiting)
+            for view in candidates
             if about in {"", view.finding.uid} and kind in {"", "answered", view.finding.code, view.finding.cause}
         ]
         pagination = offset_page("page", len(chosen))

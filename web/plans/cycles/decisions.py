@@ -29,7 +29,8 @@ PAGE: Final = 100
 @signed_in
 def decisions(code: str) -> str:
     """List the valid decisions of all bodies or of one, most recently recorded first."""
-    body_code, before = request.args.get("body", ""), int_cursor("before")
+    body_code = request.args.get("body", "")
+    before = int_cursor("before")
     body = Body(body_code) if body_code in set(Body) else None
     with reading() as read:
         read_board(read, code)

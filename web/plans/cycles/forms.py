@@ -34,9 +34,12 @@ from workflows.plans.states import CycleKind
 
 EVERYONE = "*"
 """The option value for all units. An empty value would mean that nothing was chosen."""
-EARLIEST, LATEST = 2500, 2699  # fiscal years in the Buddhist era
+# fiscal years in the Buddhist era
+EARLIEST = 2500
+LATEST = 2699
 LONGEST_NOTICE = 90
-ANNOUNCED, DRAFTED = "announced", "drafted"
+ANNOUNCED = "announced"
+DRAFTED = "drafted"
 """The two sources of a cycle's criteria."""
 
 

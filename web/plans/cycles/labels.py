@@ -145,9 +145,9 @@ def _say(cell: BoardCell) -> tuple[str, str]:
     if cell.came_late and cell.state is CellState.DONE:
         return _("Complete"), came_late_done_words(days)
     if cell.came_late:
-        return came_late_words(0), ngettext(
-            "here for %(num)d working day", "here for %(num)d working days", days
-        ) if days else ""
+        heading = came_late_words(0)
+        detail = ngettext("here for %(num)d working day", "here for %(num)d working days", days) if days else ""
+        return heading, detail
     texts_by_state: dict[CellState, Callable[[], tuple[str, str]]] = {
         CellState.LATE: lambda: (_("Late"), _late(days)),
         CellState.DUE_SOON: lambda: (_("Due soon"), _left(days)),

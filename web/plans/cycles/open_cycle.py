@@ -237,7 +237,8 @@ def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dic
 
 
 def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
-    year, kind = int(str(values["fiscal_year"])), CycleKind(str(values["kind"]))
+    year = int(str(values["fiscal_year"]))
+    kind = CycleKind(str(values["kind"]))
     return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
 
 

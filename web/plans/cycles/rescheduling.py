@@ -83,7 +83,9 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
                 titles={unit.unit: translated(unit.title) for unit in page.units},
                 **confirming(bound, questions),
             )
-            return confirmation, 409 if effects.changed else 422 if questions.are_open else 200
+            if effects.changed:
+                return confirmation, 409
+            return confirmation, 422 if questions.are_open else 200
     flash(_done(change.preview, moved), "done")
     anchor = f"due-{change.preview.step}-{change.unit}" if change.unit else f"due-{change.preview.step}"
     return redirect(url_for("cycles.calendar", code=code, _anchor=anchor), code=303)
@@ -95,10 +97,13 @@ def _carry_out(code: str, change: Wanted) -> int:
     Raises:
         NotShown: The user has not seen the effects, or the effects have changed since.
     """
-    values, step, due = change.values, change.preview.step, as_day(change.values["due"])
+    values = change.values
+    step = change.preview.step
+    due = as_day(change.values["due"])
 
     def reschedule(uow: UnitOfWork) -> None:
-        reason, order = str(values["reason"]), str(values["order_ref"])
+        reason = str(values["reason"])
+        order = str(values["order_ref"])
         commands.reissue_due(uow, code, step=step, due=due, reason=reason, order_ref=order, unit=change.unit)
 
     transact_with_what_follows(reschedule, further=partial(of_reissue, code), always=True)

@@ -46,7 +46,8 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
         bound = withdrawal_form(read).submit(_choices(read, cycle, page), request.form.to_dict(flat=False))
         if bound.errors:
             return _page(page, bound), 422
-    number, reason = int(str(bound.values["reissue"])), str(bound.values["reason"])
+    number = int(str(bound.values["reissue"]))
+    reason = str(bound.values["reason"])
 
     def undo(uow: UnitOfWork) -> None:
         withdraw_reissue(uow, code, number, reason=reason)

@@ -78,9 +78,11 @@ class Country:
         if NATION in areas:
             selected |= self.codes
         for region in self.regions:
-            selected |= region.codes if region.code in areas else set()
+            if region.code in areas:
+                selected |= region.codes
             for cluster in region.clusters:
-                selected |= cluster.codes if cluster.code in areas else set()
+                if cluster.code in areas:
+                    selected |= cluster.codes
         return [code for code in self._in_order() if code in selected]
 
     def without(self, taken: Collection[str]) -> Country:
@@ -94,7 +96,8 @@ class Country:
     def _in_order(self) -> Iterable[str]:
         for region in self.regions:
             for cluster in region.clusters:
-                yield from [cluster.code] if cluster.has_plan else []
+                if cluster.has_plan:
+                    yield cluster.code
                 yield from (province.code for province in cluster.provinces)
 
 

@@ -243,5 +243,14 @@ def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
     for (name, groups), grouped_steps in steps_by_key.items():
         first = min(grouped_steps, key=lambda step: step.due or latest)
         days = first.working_days_late or first.working_days_left
-        awaited.append(Waiting(name, groups, len(grouped_steps), first.due, days, first.opened_at))
+        awaited.append(
+            Waiting(
+                name=name,
+                groups=groups,
+                count=len(grouped_steps),
+                due=first.due,
+                working_days=days,
+                came=first.opened_at,
+            )
+        )
     return sorted(awaited, key=lambda waiting: waiting.due or latest)

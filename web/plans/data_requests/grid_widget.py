@@ -42,7 +42,8 @@ from workflows.plans.models import ReturnFile
 
 PREFIX: Final = f"v:{VARIABLE}:"
 _SHOWN, _REST, _PROVISIONAL = (f"{PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
-_FILE, _LOAD = "figures_file", "figures_load"
+_FILE = "figures_file"
+_LOAD = "figures_load"
 _ATTACHED: Final = f"{PREFIX}all:attached"  # the hashes of the attachments that have been loaded
 _MAX_ATTACHED_BYTES: Final = 1_000_000  # larger attachments are not opened to look for the grid
 _MAX_NAMED: Final = 5
@@ -68,9 +69,13 @@ class GridWidget:
     makes_optional: Collection[str] = ("summary",)
 
     def __init__(self, read: Reading, request: DataRequest, attached: Sequence[ReturnFile] = ()) -> None:
-        self._read, self._request, self._attached = read, request, attached
+        self._read = read
+        self._request = request
+        self._attached = attached
         self._rows = load_grid(read.session, request)
-        self.request_id, self.omitted, self.today = request.id, request.omitted, day_of(read.now)
+        self.request_id = request.id
+        self.omitted = request.omitted
+        self.today = day_of(read.now)
         self.tables = tables_of(self._rows)
         self._labels = {
             key: f"{name} ({table.periods[period]})"
@@ -113,7 +118,8 @@ class GridWidget:
         """Load a chosen or newly attached workbook, or else check the answers."""
         if self._load(state, typed):
             return
-        cells, rest = self._cells(state), state.text(_REST).strip()
+        cells = self._cells(state)
+        rest = state.text(_REST).strip()
         reply = read_reply(self._rows, cells, rest, self.today)
         if reply.problems:
             state.entries = self._mark_problems(state, reply)
@@ -136,7 +142,8 @@ class GridWidget:
         return {key: answer for key in self._labels if (answer := state.text(PREFIX + key).strip())}
 
     def _questions(self, state: WidgetState, reply: Reply) -> Iterator[tuple[str, str]]:
-        read, observations = self._read, observations_of(self._rows, reply, self._request.office)
+        read = self._read
+        observations = observations_of(self._rows, reply, self._request.office)
         changes = recording.preview(
             read.session,
             self._request.catalogue,
@@ -168,16 +175,22 @@ class GridWidget:
 
     def _mark_problems(self, state: WidgetState, reply: Reply) -> list[tuple[str, str]]:
         """Mark the cells that cannot be read. A mistake in the answer for all empty cells is listed once."""
-        cells, label = self._cells(state), _("Answer for all empty cells")
+        cells = self._cells(state)
+        label = _("Answer for all empty cells")
         notes = {key: str(_PROBLEMS[problem]) for key, problem in reply.problems.items()}
         entries = zip(notes, self._mark(state, notes), strict=True)
-        return list(
-            dict(one if key in cells else ("figures-rest", f"{label}: {notes[key]}") for key, one in entries).items()
-        )
+        summary: dict[str, str] = {}
+        for key, (anchor, message) in entries:
+            if key in cells:
+                summary[anchor] = message
+            else:
+                summary["figures-rest"] = f"{label}: {notes[key]}"
+        return list(summary.items())
 
     def _load(self, state: WidgetState, typed: Raw) -> bool:
         """Fill the inputs from a file, and return whether the submission stops there."""
-        file, load_requested = http.files.get(_FILE), _LOAD in typed or any(typed.get(_FILE, ()))
+        file = http.files.get(_FILE)
+        load_requested = _LOAD in typed or any(typed.get(_FILE, ()))
         grids = self.attached_grids() if state.inputs else {}
         new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
         if not (file or load_requested or new):

@@ -135,7 +135,8 @@ def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
 
 def grid_of(read: Reading, task: Task) -> GridWidget | None:
     """Return the grid of a task. Only the asked office gets its attachments, which are private until sent."""
-    request, user = request_of_task(read.session, task.id), present_user()
+    request = request_of_task(read.session, task.id)
+    user = present_user()
     if request is None:
         return None
     if task.is_offered_to(user.person_id, user.actor.groups):

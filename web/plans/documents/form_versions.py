@@ -104,12 +104,12 @@ def _command(fields: Mapping[str, str]) -> AddFormVersion:
     }
     first, last = (int(_typed_year(fields[name]) or 0) for name in ("from_year", "to_year"))
     return AddFormVersion(
-        fields["unit"],
-        first,
-        last or None,
-        fields["digits"],
-        fields["money"],
-        fields["font"],
+        unit=fields["unit"],
+        from_year=first,
+        to_year=last or None,
+        digits=fields["digits"],
+        money=fields["money"],
+        font=fields["font"],
         reason=fields["note"],
         **custom,
     )
@@ -149,7 +149,8 @@ def save() -> Response:
         if problems := _problems(read, fields, needs_note=sample is None):
             return make_response(_page(fields, problems), 422)
         command = _command(fields)
-        style, day = form_versions.style_of(read.session, command.template(read.now)), day_of(read.now)
+        style = form_versions.style_of(read.session, command.template(read.now))
+        day = day_of(read.now)
     try:
         letters_of(style.letters)
     except NotPrinted as error:
@@ -229,7 +230,8 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
         for name, options in _choices(read).items()
         if fields[name] not in options
     }
-    first, last = _typed_year(fields["from_year"]), _typed_year(fields["to_year"])
+    first = _typed_year(fields["from_year"])
+    last = _typed_year(fields["to_year"])
     if first not in _YEARS:
         problems["from_year"] = _("Enter a fiscal year, such as 2571.")
     elif last and (last not in _YEARS or last < first):
@@ -278,7 +280,8 @@ def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "
             (version, _described(version), names.get((version.actor, version.at, version.request_id), version.actor))
             for version in versions
         ]
-        choices, cycles = _choices(read), form_versions.cycles_held(read.session, versions)
+        choices = _choices(read)
+        cycles = form_versions.cycles_held(read.session, versions)
     return render_template(
         "papers/index.html",
         versions=listed,

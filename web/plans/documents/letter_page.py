@@ -78,7 +78,8 @@ class Row:
     @property
     def name(self) -> str:
         """The letter's name, with the meeting number if it reports a body's decision."""
-        name, decision = str(NAMES[self.letter.kind]), self.letter.decision
+        name = str(NAMES[self.letter.kind])
+        decision = self.letter.decision
         meeting_number = decision.meeting_no if decision is not None else ""
         return f"{name} · {_('meeting %(number)s', number=meeting_number)}" if meeting_number else name
 
@@ -149,7 +150,8 @@ def letters_page(
     refused_number: LetterNumberForm | None = None,
 ) -> str:
     """Render a plan's letters page. Planners also get the letterhead form, which is `form` after an error."""
-    prints, may_edit = prints_of(read.session, document), may_draft(current_user, document)
+    prints = prints_of(read.session, document)
+    may_edit = may_draft(current_user, document)
     rows = _rows(read, readable_letters(read, document), prints)
     current_copies = {row.kept for row in rows}
     papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
@@ -178,7 +180,9 @@ def letters_page(
 
 def answer_letter(document: Document, kind: LetterKind, suffix: str, made: bytes, *, is_draft: bool) -> Response:
     """Send a letter's file and log the access."""
-    name = DRAFT * is_draft + file_name(kind, suffix)
+    name = file_name(kind, suffix)
+    if is_draft:
+        name = DRAFT + name
     return answer_paper(PlanFile(id=0, document_id=document.id), name, suffix, made)
 
 

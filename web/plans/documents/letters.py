@@ -79,7 +79,8 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
     try:
         if occasion.is_draft:
             return _answer_draft(occasion, suffix)
-        return _answer_kept(document, stored.id if (stored := standing(prints, occasion)) else _print(occasion), suffix)
+        stored = standing(prints, occasion)
+        return _answer_kept(document, stored.id if stored else _print(occasion), suffix)
     except NotPrinted as error:
         return _failed(document, error)
 
@@ -141,8 +142,10 @@ def _answer_draft(occasion: Occasion, suffix: str) -> Response:
 
 def _as_typed(read: Reading, occasion: Occasion) -> Occasion:
     """Fill a draft letter from the task's form. Only the person who typed unsent input gets to see it."""
-    task, user = read.tasks.get(occasion.task.id), current_user
-    draft, values = find_draft(read.session, task.id), {}
+    task = read.tasks.get(occasion.task.id)
+    user = current_user
+    draft = find_draft(read.session, task.id)
+    values = {}
     with suppress(FormSchemaError):
         if (form := read_form(read, task)) is not None:
             typed = draft.typed if draft is not None and draft.person_id == user.person_id else None

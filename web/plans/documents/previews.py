@@ -94,10 +94,9 @@ def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response 
     preview_manuscript = replace(manuscript, styles=[style], imprint=replace(manuscript.imprint, code="", address=""))
     with ONE_AT_A_TIME:
         if isinstance(form, Format):
-            name, body = paper_name(document.level, form), preview_manuscript.print(form)[0]
+            name = paper_name(document.level, form)
+            body = preview_manuscript.print(form)[0]
         else:
-            name, body = (
-                form.file_name,
-                preview_manuscript.print_book(lambda _version, _error: None, files=composition().files)[0][form],
-            )
+            name = form.file_name
+            body = preview_manuscript.print_book(lambda _version, _error: None, files=composition().files)[0][form]
     return answer_paper(file, f"ตัวอย่าง {name}", form.suffix, body)

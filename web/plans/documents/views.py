@@ -104,7 +104,8 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
 
 def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response:
     """Print a list or the briefs of an action plan, with the results and answers that are known today."""
-    suffix, project = requested_format(), request.args.get("project", "")
+    suffix = requested_format()
+    project = request.args.get("project", "")
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         source = book_manuscript(read.session, file, site=composition().settings.site_on_paper, now=read.now)
@@ -197,7 +198,8 @@ def book_progress(cycle: str, unit: str, file_id: int) -> str:
     """Render the progress of the plan book, for a page that polls it."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        documents, book = shelf_of(read.session, cycle, unit, file_id), book_beside(read.session, file)
+        documents = shelf_of(read.session, cycle, unit, file_id)
+        book = book_beside(read.session, file)
         return render_template("papers/_book.html", shelf=documents, book=book, content=file)
 
 

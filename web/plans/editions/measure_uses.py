@@ -75,7 +75,8 @@ def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
 def _use(
     document: Document, edition: Edition, file: PlanFile, indicator: Item[Indicator], series_id: int | None
 ) -> MeasureUse:
-    is_draft, base = edition.state == EditionState.DRAFT, indicator.body.baseline
+    is_draft = edition.state == EditionState.DRAFT
+    base = indicator.body.baseline
     url_values = place_of(document.plan_key)
     return MeasureUse(
         plan_title=translated(document.title),

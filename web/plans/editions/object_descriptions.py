@@ -126,7 +126,8 @@ def province_words(areas: Iterable[str]) -> str:
 
 def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
     """Describe an object fully. A project's description includes its activities and indicators."""
-    body, parent = item.body, content.above(item)
+    body = item.body
+    parent = content.above(item)
     parts = content.within(item.uid)[1:] if with_parts and isinstance(body, Project) else ()
     return Told(
         uid=item.uid,
@@ -152,7 +153,8 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
 
 def said_by(content: Content, body: Body) -> list[str]:
     """Describe an object as plain text, with one line for each fact or paragraph."""
-    content_object, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
+    content_object = Item(uid="", body=body)
+    linked = filter(None, map(content.linked, body.links))
     facts = [
         (_("Name"), body.name),
         *_own(body),
@@ -224,7 +226,8 @@ def _of_project(body: Project) -> Iterator[_Fact]:
 
 
 def _of_any(content: Content, content_object: Item[Body]) -> Iterator[_Fact]:
-    body, parent = content_object.body, content.above(content_object)
+    body = content_object.body
+    parent = content.above(content_object)
     if isinstance(body, Project):
         yield _("Provinces that it serves"), province_words(provinces_served(content, content_object.uid))
     parent_origin = parent.derived_from.plan if parent is not None and parent.derived_from is not None else None

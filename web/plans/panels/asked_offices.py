@@ -59,7 +59,8 @@ def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None:
         return None
-    cycle, is_asked = read.session.get_one(Cycle, document.cycle_id), (task.process_id, task.element_id) == _CLOSING
+    cycle = read.session.get_one(Cycle, document.cycle_id)
+    is_asked = (task.process_id, task.element_id) == _CLOSING
     row = due_row(read.session, cycle, _STEP, document.unit)
     if row is None:
         return None

@@ -23,7 +23,8 @@ from workflows.plans.schedule.cycles import plan_key
 @signed_in
 def spoken(cycle: str, unit: str) -> str:
     """Show a page of a round's opinions to whoever sees the plan."""
-    number, after = request.args.get("round", type=int), int_cursor("after") or 0
+    number = request.args.get("round", type=int)
+    after = int_cursor("after") or 0
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         round_ = next(

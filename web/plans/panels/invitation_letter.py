@@ -141,7 +141,8 @@ def _signature(read: Reading, task: Task) -> Signature:
     step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
     if step is not None and step.paper_id is not None:
         return Signature(staff_provenance(read, step.paper_id))
-    signed, is_mine = None, task.ended_at is None and task.assignee in {None, current_user.person_id}
+    signed = None
+    is_mine = task.ended_at is None and task.assignee in {None, current_user.person_id}
     if step is not None and step.outcome != Outcome.RETURN:
         signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
     elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):

@@ -95,7 +95,8 @@ def _read_dossiers(
 
 def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:
     """Return the unit's objection to a rejection and its explanation after a postponement."""
-    last, explanation = dossier.decisions[-1] if dossier.decisions else None, ""
+    last = dossier.decisions[-1] if dossier.decisions else None
+    explanation = ""
     if last is not None and last.outcome == Outcome.DEFER and dossier.instance_id is not None:
         explanation = explanation_since(read, str(dossier.instance_id), last.at)
     return {"objection": _objection(read, dossier), "explanation": explanation}

@@ -354,9 +354,11 @@ def inputs_slots(read: Reading, task: Task) -> Contribution | None:
     view = _view(read, task)
     if view is None or not (view.page.inputs or view.page.kept_inputs):
         return None
-    inputs, carried_over = view.page.inputs, view.page.kept_inputs
+    inputs = view.page.inputs
+    carried_over = view.page.kept_inputs
     if task.element_id == "settle_addendum":
-        inputs, carried_over = tuple(row for row in inputs if row.province == sender_of(task)), ()
+        inputs = tuple(row for row in inputs if row.province == sender_of(task))
+        carried_over = ()
     is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
     context = {"inputs": inputs, "kept": carried_over, "is_subject": is_subject}
     return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))

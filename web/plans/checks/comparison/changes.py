@@ -108,14 +108,15 @@ class Differences:
 
 def became(old: Content, new: Opened, uid: str, act: Act | None, *, is_moved: bool = False) -> Became:
     """Describe the change to an object that exists in at least one of two versions."""
-    old_object, new_object = old.items.get(uid), new.content.items.get(uid)
+    old_object = old.items.get(uid)
+    new_object = new.content.items.get(uid)
     content_object = new_object or old.items[uid]
     return Became(
-        uid,
-        str(KINDS[content_object.body.kind]),
-        name_of(content_object),
-        new.address(uid),
-        act,
+        uid=uid,
+        kind=str(KINDS[content_object.body.kind]),
+        name=name_of(content_object),
+        address=new.address(uid),
+        act=act,
         old_name=name_of(old_object) if old_object and name_of(old_object) != name_of(content_object) else "",
         before=asked_for(old, uid),
         after=asked_for(new.content, uid),
@@ -133,7 +134,8 @@ def differences(
 
     Details are given for the `selected` changes, or by default for the largest budget changes.
     """
-    old, new = compared.old, Opened(compared.new, file_id)
+    old = compared.old
+    new = Opened(compared.new, file_id)
     listed = compared.changes[:MOST] if shown is None else shown
     details = [became(old, new, change.item.uid, change.act, is_moved=change.is_moved) for change in listed]
     reads_remarks = details and _reads_remarks(document)
@@ -146,7 +148,15 @@ def differences(
     }
     unread = unread_amounts(old), unread_amounts(new.content)
     summary = sentences(compared)
-    return Differences(summary, details, len(compared.changes), compared.before, compared.after, remarked, unread)
+    return Differences(
+        sentences=summary,
+        first=details,
+        count=len(compared.changes),
+        before=compared.before,
+        after=compared.after,
+        remarked=remarked,
+        unread=unread,
+    )
 
 
 def compared_once(old: bytes, new: bytes) -> Compared:
@@ -182,7 +192,8 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
 @blueprint.app_template_global()
 def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> Became | None:
     """Describe how the object of a pinned remark changed in an edition, by default the newest."""
-    (old, new), uid = _sides_of(remark, plan_key, number), remark.about or ""
+    old, new = _sides_of(remark, plan_key, number)
+    uid = remark.about or ""
     if new is None:
         return None
     if old is not None and uid in old.content.items:
@@ -199,7 +210,8 @@ def proof_of(remark: ObservationView) -> list[Redline]:
     """Return the redlines of a closed remark's object, from the remark's edition to the answering edition."""
     if remark.about is None or None in (remark.raised_on, remark.closed_in) or remark.closed_document_id is None:
         return []
-    old, new = _opened(remark.document_id, remark.raised_on), _opened(remark.closed_document_id, remark.closed_in)
+    old = _opened(remark.document_id, remark.raised_on)
+    new = _opened(remark.closed_document_id, remark.closed_in)
     return redlines(old.content, new.content, remark.about, below=True) if old and new else []
 
 
@@ -289,7 +301,8 @@ def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
 
 
 def _fields(old: Content, new: Content, uid: str) -> list[str]:
-    old_values, new_values = _said(old, new, uid), _said(new, old, uid)
+    old_values = _said(old, new, uid)
+    new_values = _said(new, old, uid)
     return [title for title in {**new_values, **old_values} if old_values.get(title) != new_values.get(title)]
 
 

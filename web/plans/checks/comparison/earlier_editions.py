@@ -50,7 +50,10 @@ class Sides:
     """Finds the baselines with which the signed-in person may compare an edition."""
 
     def __init__(self, read: Reading, document: Document, edition: Edition, file: PlanFile) -> None:
-        self._read, self._document, self._edition, self._file = read, document, edition, file
+        self._read = read
+        self._document = document
+        self._edition = edition
+        self._file = file
 
     @cached_property
     def own(self) -> Mapping[int, tuple[Edition, PlanFile]]:
@@ -111,7 +114,8 @@ class Sides:
 
     def _usual(self) -> Iterator[Earlier | None]:
         """Yield the edition that was signed last, the plan announced before, and the edition before this one."""
-        session, before = self._read.session, [number for number in self.own if number < self._edition.number]
+        session = self._read.session
+        before = [number for number in self.own if number < self._edition.number]
         signed = select(Sending.edition_number).where(
             Sending.document_id == self._document.id, Sending.element_id == SIGNING, Sending.edition_number.in_(before)
         )
@@ -130,7 +134,8 @@ class Sides:
         """Return the content as the user saw it at a logged access."""
         if access is None or (access.person_id, access.document_id) != (current_user.person_id, self._document.id):
             return None
-        key, name = f"{SEEN}-{access.id}", _("What you opened on %(time)s", time=date_time(access.at))
+        key = f"{SEEN}-{access.id}"
+        name = _("What you opened on %(time)s", time=date_time(access.at))
         matching_number = next(
             (number for number, (_edition, file) in self.own.items() if file.sha256 == access.sha256), 0
         )

@@ -53,7 +53,8 @@ def _has_other_years(compared: Compared, change: Change) -> bool:
 
 
 def _row(compared: Compared, change: Change, new: Opened) -> Row:
-    uid, note = change.item.uid, "" if change.satang else _("budget moved between years")
+    uid = change.item.uid
+    note = "" if change.satang else _("budget moved between years")
     return Row(name_of(change.item), asked_for(compared.old, uid), asked_for(compared.new, uid), new.address(uid), note)
 
 

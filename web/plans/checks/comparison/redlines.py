@@ -57,10 +57,15 @@ def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> li
     """Return the redlines of an object and, for a project or with `below`, of its parts that differ."""
     sides = [side for side in (new, old) if uid in side.items]
     includes_parts = below or any(isinstance(side.items[uid].body, Project) for side in sides)
-    old_objects, new_objects = (
-        {one.uid: one for one in (side.within(uid) if includes_parts else [side.items[uid]])} if side in sides else {}
-        for side in (old, new)
-    )
+
+    def objects_in(content: Content) -> dict[str, Item[Body]]:
+        if content not in sides:
+            return {}
+        parts = content.within(uid) if includes_parts else [content.items[uid]]
+        return {part.uid: part for part in parts}
+
+    old_objects = objects_in(old)
+    new_objects = objects_in(new)
     candidates = (
         _redline(old, old_objects.get(key), new, new_objects.get(key)) for key in {**new_objects, **old_objects}
     )
@@ -70,14 +75,20 @@ def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> li
 def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_object: Item[Body] | None) -> Redline:
     content_object = new_object or old_object
     assert content_object is not None
-    action = Act.ADDED if old_object is None else Act.REMOVED if new_object is None else Act.CHANGED
+    if old_object is None:
+        action = Act.ADDED
+    elif new_object is None:
+        action = Act.REMOVED
+    else:
+        action = Act.CHANGED
     redline = Redline(content_object.uid, str(KINDS[content_object.body.kind]), name_of(content_object), action, (), ())
     if old_object is not None and new_object is not None:
         if (old_object.parent, old_object.body) == (new_object.parent, new_object.body):
             return redline
         if year_shift := years_later(old, new):
             old_object = replace(old_object, body=moved(old_object.body, year_shift))
-    before, after = _texts(old, old_object), _texts(new, new_object)
+    before = _texts(old, old_object)
+    after = _texts(new, new_object)
     if old_object is None or new_object is None or old_object.parent == new_object.parent:
         for side in (before, after):
             side.pop(_("Location in the plan"), None)
@@ -97,7 +108,8 @@ def _order(body: Body) -> int | None:
 def _texts(content: Content, content_object: Item[Body] | None) -> dict[str, str]:
     if content_object is None:
         return {}
-    description, body = told(content, content_object, with_parts=False), content_object.body
+    description = told(content, content_object, with_parts=False)
+    body = content_object.body
     texts: defaultdict[str, list[str]] = defaultdict(list)
     texts[_("Name")].append(body.name)
     texts[_("Location in the plan")].append(description.above or _("at the top level of the plan"))
@@ -132,21 +144,21 @@ def _chapter_lines(
 def _figures(old_object: Item[Body] | None, new_object: Item[Body] | None) -> Iterator[tuple[str, list[Figure]]]:
     before, after = (dict(figures_of(version.body)) if version else {} for version in (old_object, new_object))
     for title in {**after, **before}:
-        old, new, rows = before.get(title, {}), after.get(title, {}), []
+        old = before.get(title, {})
+        new = after.get(title, {})
+        rows = []
         for year in sorted({*old, *new}):
-            (old_value, old_text), (new_value, new_text) = old.get(year, (None, "")), new.get(year, (None, ""))
+            old_value, old_text = old.get(year, (None, ""))
+            new_value, new_text = new.get(year, (None, ""))
             if old_text != new_text:
-                is_money = isinstance((new_object or old_object).body, Activity)  # type: ignore[union-attr]  # one has figures
+                # At least one version exists, because there are figures.
+                is_money = isinstance((new_object or old_object).body, Activity)  # type: ignore[union-attr]
                 difference = (
                     (new_value or 0) - (old_value or 0) if is_money or None not in (old_value, new_value) else 0
                 )
+                prefix = "+" if difference > 0 else ""
                 rows.append(
-                    Figure(
-                        year_words(year),
-                        old_text,
-                        new_text,
-                        f"{'+' * (difference > 0)}{number(difference)}" if difference else "",
-                    )
+                    Figure(year_words(year), old_text, new_text, f"{prefix}{number(difference)}" if difference else "")
                 )
         if rows:
             yield title, rows

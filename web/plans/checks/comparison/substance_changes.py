@@ -66,7 +66,8 @@ def proposed_of(read: Reading, document: Document, edition: Edition | None) -> P
     baselines = baselines_of(read.session, document, edition) if edition else []
     if edition is None or not baselines or not (new := readable_bytes(read, edition)):
         return None
-    finder, assessments = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id)), []
+    finder = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id))
+    assessments = []
     for baseline in baselines:
         if old := finder.of(baseline.edition):
             url = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)

@@ -51,7 +51,8 @@ def sentences(compared: Compared) -> list[str]:
 
 def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
     """Return the reasons why a change is substantive or, if it is not, the measures that were checked."""
-    money, projects = substance.money, substance.projects
+    money = substance.money
+    projects = substance.projects
     shares = {
         _shifted(substance): money,
         _("Projects added or removed: %(count)s", count=number(projects.changed)): projects,
@@ -108,7 +109,8 @@ def _headline(compared: Compared) -> Iterator[str]:
 
 
 def _money(compared: Compared) -> str:
-    increase, total = compared.after - compared.before, amount(compared.after)
+    increase = compared.after - compared.before
+    total = amount(compared.after)
     if increase > 0:
         return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(increase), total=total))
     if increase < 0:
@@ -118,9 +120,11 @@ def _money(compared: Compared) -> str:
 
 def _largest(compared: Compared) -> Iterator[str]:
     """Yield a sentence about the existing project whose budget changed most, if there is one."""
-    if largest := next((one for one in compared.changes if one.act is Act.CHANGED and one.satang), None):
+    largest = next((change for change in compared.changes if change.act is Act.CHANGED and change.satang), None)
+    if largest:
         old, new = (asked_for(side, largest.item.uid) or 0 for side in (compared.old, compared.new))
-        before, after = amount(old, new), amount(new, old)
+        before = amount(old, new)
+        after = amount(new, old)
         yield _(
             "The budget of “%(name)s” goes from %(before)s to %(after)s.",
             name=_name(largest),
@@ -137,11 +141,17 @@ def _by_kind(changes: Iterable[Change]) -> list[list[Change]]:
 
 
 def _of_kind(changes: Sequence[Change]) -> str:
-    return " ".join(_of_act(act, some) for act in ACTS if (some := [one for one in changes if one.act is act]))
+    descriptions: list[str] = []
+    for action in ACTS:
+        matching = [change for change in changes if change.act is action]
+        if matching:
+            descriptions.append(_of_act(action, matching))
+    return " ".join(descriptions)
 
 
 def _of_act(action: Act, changes: Sequence[Change]) -> str:
-    kind, count = KINDS[changes[0].item.body.kind], len(changes)
+    kind = KINDS[changes[0].item.body.kind]
+    count = len(changes)
     name_or_count = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
     if action is Act.ADDED:
         return str(_("Added: %(kind)s %(which)s.", kind=kind, which=name_or_count))
@@ -175,7 +185,8 @@ def _share(description: str, share: Share) -> str:
 
 def _per_cent(share: Share) -> Decimal:
     """Round to two decimals, or to more if a share above the threshold would otherwise look equal to it."""
-    exact, precision = Decimal(100 * share.changed) / share.of, Decimal("0.01")
+    exact = Decimal(100 * share.changed) / share.of
+    precision = Decimal("0.01")
     while (rounded := exact.quantize(precision, ROUND_HALF_UP)) == share.threshold and share.is_over:
         precision /= 10
     return rounded

@@ -111,7 +111,8 @@ def proof_address(remark: ObservationView) -> str:
 
 def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
     """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
-    numbers, since = {str(number): number for number in sides.own}, request.args.get("since", "")
+    numbers = {str(number): number for number in sides.own}
+    since = request.args.get("since", "")
     until = numbers.get(request.args.get("edition", ""), edition.number)
     if numbers.get(since, 0) > until:
         since, until = str(until), numbers[since]
