@@ -37,7 +37,7 @@ class Row:
     field: str
     source: str
     english: str
-    before: str  # what the page first showed, so that a colleague's change is never overwritten unseen
+    before: str  # The text that the page first showed, so that a colleague's change is not overwritten unseen.
 
 
 @blueprint.get("/processes/translations")
@@ -47,12 +47,12 @@ def translations() -> str:
     with reading() as read:
         title, rows = _rows(read)
         search = request.args.get("q", "").strip().casefold()
-        found = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
+        matches = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
         if not search and not request.args.get("all"):
-            found = [row for row in found if not row.english]
+            matches = [row for row in matches if not row.english]
         start = int_cursor("start") or 0
         end = start + PAGE_SIZE
-        return _page(read, title, found[start:end], {}, next_start=end if end < len(found) else None)
+        return _page(read, title, matches[start:end], {}, next_start=end if end < len(matches) else None)
 
 
 @blueprint.post("/processes/translations")
@@ -61,27 +61,27 @@ def save_translations() -> Response | tuple[str, int]:
     """Save the translations that were changed on the page."""
     with reading() as read:
         title, rows = _rows(read)
-        sent = [
+        submitted = [
             replace(row, english=_typed(row.field), before=_typed(f"{row.field}-before"))
             for row in rows
             if row.field in request.form
         ]
-        changed = [row for row in sent if row.english != row.before]
+        changed = [row for row in submitted if row.english != row.before]
         if errors := {row.field: error for row in changed if (error := _error(row))}:
-            return _page(read, title, sent, errors), 422
+            return _page(read, title, submitted, errors), 422
     texts = {row.source: row.english for row in changed}
-    shown = {row.source: row.before for row in changed if f"{row.field}-before" in request.form}
+    originals = {row.source: row.before for row in changed if f"{row.field}-before" in request.form}
 
     def save(uow: UnitOfWork) -> dict[str, str]:
-        present = custom.changed_translations(uow.session, shown) if shown else {}
-        conflicts = {source: english for source, english in present.items() if english != texts[source]}
+        changed_by_others = custom.changed_translations(uow.session, originals) if originals else {}
+        conflicts = {source: english for source, english in changed_by_others.items() if english != texts[source]}
         if not conflicts:
             custom.save_translations(uow.session, texts, actor=uow.actor, now=uow.now)
         return conflicts
 
     if conflicts := transact(save):
-        errors = {row.field: _conflict_message(conflicts[row.source]) for row in sent if row.source in conflicts}
-        rows = [replace(row, before=conflicts.get(row.source, row.before)) for row in sent]
+        errors = {row.field: _conflict_message(conflicts[row.source]) for row in submitted if row.source in conflicts}
+        rows = [replace(row, before=conflicts.get(row.source, row.before)) for row in submitted]
         with reading() as read:
             return _page(read, title, rows, errors), 409
     flash(_("Translations saved: %(count)s.", count=len(texts)), "done")

@@ -1,4 +1,4 @@
-"""What the deadlines area contributes to the engine."""
+"""Declares the commands, listeners and scheduled jobs of the deadlines area."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Scenarios of a draft in words: whether each still comes to what was accepted, and what has changed."""
+"""Describes a draft's scenarios: whether each still gives its accepted result, and what has changed."""
 
 from __future__ import annotations
 
@@ -34,21 +34,21 @@ class ScenarioLine:
 
     id: int
     name: str
-    is_played: bool  # with the files as they are now
+    is_played: bool  # The scenario was replayed with the draft's current files.
     changes: Sequence[str]
     version: str
 
 
 def scenario_lines(read: Reading, draft_id: int) -> list[ScenarioLine]:
     """Return the scenarios of a draft."""
-    found = scenarios_of(read.session, draft_id)
-    files = name_of_files(read.drafts.files(draft_id)) if found else ""
-    return [_line(one, is_played=one.played_with == files) for one in found]
+    scenarios = scenarios_of(read.session, draft_id)
+    files = name_of_files(read.drafts.files(draft_id)) if scenarios else ""
+    return [_line(scenario, is_played=scenario.played_with == files) for scenario in scenarios]
 
 
 def undone_lines(read: Reading, definition_id: int) -> list[ScenarioLine]:
-    """Return the scenarios that going back to a version sets aside."""
-    return [_line(one, is_played=True) for one in undone_scenarios(read, definition_id)]
+    """Return the scenarios that no longer apply after reverting to a version."""
+    return [_line(scenario, is_played=True) for scenario in undone_scenarios(read, definition_id)]
 
 
 def _line(scenario: Scenario, *, is_played: bool) -> ScenarioLine:
@@ -58,12 +58,12 @@ def _line(scenario: Scenario, *, is_played: bool) -> ScenarioLine:
 
 
 def difference_sentences(differences: Sequence[Difference]) -> list[str]:
-    """Return in what an outcome differs: first whether and when it ends; steps that go or come are told together."""
-    ends = [one for one in differences if one.what in _ENDS]
-    rest = [one for one in differences if one.what not in (*_ENDS, *_TOGETHER)]
-    steps = {what: [one.step for one in differences if one.what is what] for what in _TOGETHER}
-    together = [str(_TOGETHER[what]) % {"steps": ", ".join(names)} for what, names in steps.items() if names]
-    return [*map(_sentence, ends), *together, *map(_sentence, rest)]
+    """Describe how a result differs: first its end, then the lost and new steps as lists, then the rest."""
+    ends = [difference for difference in differences if difference.what in _ENDS]
+    rest = [difference for difference in differences if difference.what not in (*_ENDS, *_TOGETHER)]
+    steps = {kind: [difference.step for difference in differences if difference.what is kind] for kind in _TOGETHER}
+    step_lists = [str(_TOGETHER[kind]) % {"steps": ", ".join(names)} for kind, names in steps.items() if names]
+    return [*map(_sentence, ends), *step_lists, *map(_sentence, rest)]
 
 
 def _sentence(difference: Difference) -> str:

@@ -1,4 +1,7 @@
-"""Trials kept as scenarios: played again before a draft is proposed and approved; what changed is accepted or not."""
+"""Saves test runs as scenarios, and replays them before a draft is proposed or approved.
+
+An administrator decides whether to accept a changed result.
+"""
 
 from __future__ import annotations
 
@@ -37,55 +40,55 @@ class ScenariosChanged(Exception):
 
 
 def require_scenarios(draft_id: int) -> None:
-    """Play the scenarios of a draft as it is now.
+    """Replay a draft's scenarios with its current files.
 
     Raises:
-        ScenariosChanged: One comes to something else than was accepted; the page of the draft tells what.
-            Going back to an earlier version is not held up: it undoes what later scenarios expect.
-        DeploymentRejected: The check would refuse the draft.
+        ScenariosChanged: A scenario's result differs from the accepted one, as the draft's page then shows. This is not
+            raised for a revert to an earlier version, which undoes what later scenarios expect.
+        DeploymentRejected: The draft fails validation.
     """
     with reading() as read:
         if not scenarios_of(read.session, draft_id):
             return
-        files, found = name_of_files(read.drafts.files(draft_id)), play_scenarios(read, draft_id)
+        files, outcomes = name_of_files(read.drafts.files(draft_id)), play_scenarios(read, draft_id)
 
-    def keep(uow: UnitOfWork) -> bool:
-        note_outcomes(uow.session, found, files)
+    def record_outcomes(uow: UnitOfWork) -> bool:
+        note_outcomes(uow.session, outcomes, files)
         changed = any(scenario.differences for scenario in scenarios_of(uow.session, draft_id))
         return changed and uow.proposals.goes_back_to(draft_id) is None
 
-    if transact(keep):
+    if transact(record_outcomes):
         raise ScenariosChanged
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/keep")
 @requires_role(ADMINISTRATOR)
 def keep_scenario(draft_id: int) -> Response:
-    """Keep the trial in hand under a name, with what it came to."""
+    """Save the current test run and its result as a named scenario."""
     name, person = whole(" ".join(request.form.get("name", "").split()), LONGEST_NAME), current_user.person_id
     back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
-        kept = in_hand(read, draft_id)
-        if kept is None:
+        stored_run = in_hand(read, draft_id)
+        if stored_run is None:
             return look_again(draft_id)
         if not name:
             flash(_("Nothing was saved: give the scenario a name."), "due")
             return back
         files = name_of_files(read.drafts.files(draft_id))
         try:
-            with played(lend(read, draft_id), kept.script) as trial:
-                script = kept.script.upto(len(trial.done))
-                outcome = outcome_of(trial, script)
+            with played(lend(read, draft_id), stored_run.script) as trial_run:
+                script = stored_run.script.upto(len(trial_run.done))
+                outcome = outcome_of(trial_run, script)
         except DeploymentRejected:
             return back
     try:
-        done = transact(
+        is_saved = transact(
             lambda uow: save_scenario(uow.session, draft_id, name, script, outcome, files=files, by=person, now=uow.now)
         )
-    except ScenarioNameTaken as taken:
-        flash(f"“{name}”: {own_words(taken)}", "due")
+    except ScenarioNameTaken as error:
+        flash(f"“{name}”: {own_words(error)}", "due")
         return back
-    if done:
+    if is_saved:
         flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
     else:
         flash(_("A draft has twenty scenarios at most: remove one first."), "due")
@@ -95,19 +98,23 @@ def keep_scenario(draft_id: int) -> Response:
 @blueprint.post("/processes/drafts/<int:draft_id>/scenarios/<any(play, accept, open, remove):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_scenarios(draft_id: int, act: str) -> Response:
-    """Play all scenarios; accept what one comes to now, open it as a trial, or take it out."""
-    number, person = request.form.get("scenario", 0, type=int), current_user.person_id
+    """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
+    scenario_id, person = request.form.get("scenario", 0, type=int), current_user.person_id
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        chosen = next((one for one in scenarios_of(read.session, draft_id) if one.id == number), None)
+        chosen = next(
+            (scenario for scenario in scenarios_of(read.session, draft_id) if scenario.id == scenario_id), None
+        )
     if act == "play":
         _play(draft_id)
     elif chosen is not None and act == "accept":
-        seen = request.form.get("seen")
-        if not transact(lambda uow: accept_outcome(uow.session, draft_id, number, by=person, now=uow.now, seen=seen)):
+        seen_version = request.form.get("seen")
+        if not transact(
+            lambda uow: accept_outcome(uow.session, draft_id, scenario_id, by=person, now=uow.now, seen=seen_version)
+        ):
             flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
     elif chosen is not None and act == "remove":
-        transact(lambda uow: remove_scenario(uow.session, draft_id, number))
+        transact(lambda uow: remove_scenario(uow.session, draft_id, scenario_id))
     elif chosen is not None:
         script, revision = chosen.script, draft.revision
         transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))

@@ -1,4 +1,4 @@
-"""What the system answers in a trial: an example, unless somebody chooses otherwise."""
+"""The page that sets what an automatic step returns in a test run. The default is an example."""
 
 from __future__ import annotations
 
@@ -30,36 +30,36 @@ _NAME: Final = re.compile(r"[^\W\d]\w*")
 @blueprint.get("/processes/drafts/<int:draft_id>/try/system/<element_id>")
 @requires_role(ADMINISTRATOR)
 def system_answer(draft_id: int, element_id: str) -> str | Response:
-    """Show what the system answers at a step of the trial, to be chosen otherwise."""
+    """Show the form that changes what an automatic step returns in the test run."""
     with reading() as read:
-        read.drafts.get(draft_id)  # told alike wherever there is none
-        kept = find_trial(read.session, draft_id, current_user.person_id)
-        asked = _asked(read, kept, element_id) if kept is not None else None
-        if kept is None or asked is None:
+        read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
+        stored_run = find_trial(read.session, draft_id, current_user.person_id)
+        step_result = _asked(read, stored_run, element_id) if stored_run is not None else None
+        if stored_run is None or step_result is None:
             return _to_trial(draft_id)
-        return _page(kept, element_id, asked[0], system_form(read, asked[1]))
+        return _page(stored_run, element_id, step_result[0], system_form(read, step_result[1]))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/system/<element_id>")
 @requires_role(ADMINISTRATOR)
 def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tuple[str, int]:
-    """Keep what the system is to answer at a step, or let it give its example again."""
+    """Save the data that an automatic step returns, or reset it to the example."""
     with reading() as read:
-        kept = in_hand(read, draft_id)
-        if kept is None:
+        stored_run = in_hand(read, draft_id)
+        if stored_run is None:
             return look_again(draft_id)
-        answers = {**kept.script.answers}
+        answers = {**stored_run.script.answers}
         if request.form.get("usual"):
             answers.pop(element_id, None)
         else:
             form = system_form(read, {}, request.form.to_dict(flat=False))
             values = {} if form.errors else data_of(form)
             if form.errors:
-                asked = _asked(read, kept, element_id)
-                return _page(kept, element_id, asked[0] if asked else element_id, form), 422
+                step_result = _asked(read, stored_run, element_id)
+                return _page(stored_run, element_id, step_result[0] if step_result else element_id, form), 422
             answers[element_id] = values
-    script = dataclasses.replace(kept.script, answers=answers)
-    if not transact(lambda uow: change_trial(uow.session, kept, script, now=uow.now)):
+    script = dataclasses.replace(stored_run.script, answers=answers)
+    if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
         return look_again(draft_id)
     return _to_trial(draft_id)
 
@@ -69,21 +69,21 @@ def _page(kept: Kept, element_id: str, name: str, form: BoundForm) -> str:
     return render_template("processes/try_system.html", form=form, **facts)
 
 
-def _asked(read: Reading, kept: Kept, element_id: str) -> tuple[str, Mapping[str, object]] | None:
-    """Return what a step is called, and its answer; None where the trial has not come there."""
+def _asked(read: Reading, stored_run: Kept, element_id: str) -> tuple[str, Mapping[str, object]] | None:
+    """Return a step's name and result, or None if the test run has not reached the step."""
     try:
-        with played(lend(read, kept.draft_id), kept.script) as trial:
-            return _proposal(trial, element_id) if element_id in trial.answered else None
+        with played(lend(read, stored_run.draft_id), stored_run.script) as trial_run:
+            return _proposal(trial_run, element_id) if element_id in trial_run.answered else None
     except DeploymentRejected:
         return None
 
 
-def _proposal(trial: Trial, element_id: str) -> tuple[str, Mapping[str, object]]:
-    """Return what a step is called, and its answer; an empty one with the names that the diagram takes."""
-    given = trial.answered[element_id]
-    process = next(process for process in trial.processes if element_id in process.elements)
-    taken = (_NAME.search(mapping.source.text) for mapping in process.elements[element_id].outputs)
-    return element_names(process)[element_id], given or {found[0]: None for found in taken if found}
+def _proposal(trial_run: Trial, element_id: str) -> tuple[str, Mapping[str, object]]:
+    """Return a step's name and result. For an empty result, list the variables that its outputs read."""
+    result = trial_run.answered[element_id]
+    process = next(process for process in trial_run.processes if element_id in process.elements)
+    matches = (_NAME.search(mapping.source.text) for mapping in process.elements[element_id].outputs)
+    return element_names(process)[element_id], result or {match[0]: None for match in matches if match}
 
 
 def _to_trial(draft_id: int) -> Response:

@@ -35,40 +35,40 @@ from workflows.simulation.test_runs.stubs import MESSAGES
 
 Answered = str | Response | tuple[str, int]
 Act = Callable[[Reading, Trial, Kept], str | None]
-"""Does something in a trial; answers a page that must be mended first, else None."""
+"""An action in a test run. It returns a page if the input has errors, and otherwise None."""
 
 
-def go_on(trial: Trial) -> None:
-    """Play on until the run has ended, or waits for something that only a person can say.
+def go_on(trial_run: Trial) -> None:
+    """Continue until the instance ends or waits for something that only the tester can supply.
 
     Raises:
-        MoveRefused: It cannot go on as it stands.
+        MoveRefused: The next move is not possible.
     """
     for _move in range(MOST_MOVES):
-        move = None if trial.is_over else _next(trial)
+        move = None if trial_run.is_over else _next(trial_run)
         if move is None:
             return
-        trial.do(move)
+        trial_run.do(move)
 
 
-def _next(trial: Trial) -> Move | None:
-    """Return what happens next when everybody takes the time there is, None where nothing does."""
-    if waiting := trial.tasks:
-        answer, task = min(waiting, key=lambda each: each[1].due_at or trial.now)
-        if task.due_at is not None and noon_of(task.due_at) > trial.now:
+def _next(trial_run: Trial) -> Move | None:
+    """Return the next move, assuming that everybody uses all their time, or None if there is none."""
+    if waiting := trial_run.tasks:
+        answer, task = min(waiting, key=lambda answer_and_task: answer_and_task[1].due_at or trial_run.now)
+        if task.due_at is not None and noon_of(task.due_at) > trial_run.now:
             return LastDay(element_id=answer.element_id, place=answer.place)
-        return _by_example(trial, answer)
-    if expected := trial.expected:
+        return _by_example(trial_run, answer)
+    if expected := trial_run.expected:
         first = expected[0]
         values = MESSAGES.get(first.name, {})
         return Message(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
-    following = trial.next_move
+    following = trial_run.next_move
     return following[1] if following else None
 
 
-def _by_example(trial: Trial, answer: Answer) -> Answer:
-    task = trial.task(answer)
-    bound = answered(task_form(trial, task), task.variables, None, bangkok_date(trial.now))
+def _by_example(trial_run: Trial, answer: Answer) -> Answer:
+    task = trial_run.task(answer)
+    bound = answered(task_form(trial_run, task), task.variables, None, bangkok_date(trial_run.now))
     if bound.errors:
         raise MoveRefused(Hindrance.OWN_ANSWER)
     outcome = str(bound.outcome.value) if bound.outcome else None
@@ -78,20 +78,20 @@ def _by_example(trial: Trial, answer: Answer) -> Answer:
 @blueprint.get("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
 def try_draft(draft_id: int) -> Answered:
-    """Show how the trial of a draft stands, one task or message of it, or the form with which a trial begins."""
+    """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
     with reading() as read:
-        draft, kept = read.drafts.get(draft_id), find_trial(read.session, draft_id, current_user.person_id)
-        if kept is None or request.args.get("begin"):
-            form = begin_form(read, kept.script if kept else None)
+        draft, stored_run = read.drafts.get(draft_id), find_trial(read.session, draft_id, current_user.person_id)
+        if stored_run is None or request.args.get("begin"):
+            form = begin_form(read, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
-            with played(lend(read, draft_id), kept.script) as trial:
+            with played(lend(read, draft_id), stored_run.script) as trial_run:
                 if "task" in request.args:
-                    return _show_task(read, trial, kept)
+                    return _show_task(read, trial_run, stored_run)
                 if "message" in request.args:
-                    return _show_message(read, trial, kept)
-                page = trial_page(read, draft, kept, trial)
-                return render_template("processes/try.html", page=page, mark=kept.mark)
+                    return _show_message(read, trial_run, stored_run)
+                page = trial_page(read, draft, stored_run, trial_run)
+                return render_template("processes/try.html", page=page, mark=stored_run.mark)
         except MoveRefused as refused:
             flash(why_not(refused), "due")
             return _to_trial(draft_id)
@@ -102,7 +102,7 @@ def try_draft(draft_id: int) -> Answered:
 @blueprint.post("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
 def begin_draft_trial(draft_id: int) -> Answered:
-    """Begin a trial on a day, with data; it takes the place of the one before."""
+    """Start a test run with the chosen date and data, replacing the previous one."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
         form = begin_form(read, None, request.form.to_dict(flat=False))
@@ -117,34 +117,35 @@ def begin_draft_trial(draft_id: int) -> Answered:
 @blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):act>")
 @requires_role(ADMINISTRATOR)
 def play_trial(draft_id: int, act: str) -> Answered:
-    """Answer a task, begin an optional one, let time go on or a message arrive, or let all go on by example."""
+    """Complete a task, start optional work, advance time, deliver a message, or continue automatically."""
     with reading() as read:
-        kept = in_hand(read, draft_id)
-        if kept is None:
+        stored_run = in_hand(read, draft_id)
+        if stored_run is None:
             return look_again(draft_id)
         try:
-            with played(lend(read, draft_id), kept.script) as trial:
-                before = len(trial.done)
-                shown = _do(ACTS[act], read, trial, kept)
-                done = tuple(each.move for each in trial.done)
+            with played(lend(read, draft_id), stored_run.script) as trial_run:
+                moves_before = len(trial_run.done)
+                error_page = _do(ACTS[act], read, trial_run, stored_run)
+                moves = tuple(played_move.move for played_move in trial_run.done)
         except DeploymentRejected:
             return _to_be_mended(draft_id)
-    if shown is not None:
-        return shown, 422
-    if len(done) == before:  # what could not be played again is given up only for something new
+    if error_page is not None:
+        return error_page, 422
+    # Moves that could not be replayed are discarded only when a new move is made.
+    if len(moves) == moves_before:
         return _to_trial(draft_id)
-    return _keep(draft_id, kept, dataclasses.replace(kept.script, moves=done))
+    return _keep(draft_id, stored_run, dataclasses.replace(stored_run.script, moves=moves))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/back")
 @requires_role(ADMINISTRATOR)
 def turn_trial_back(draft_id: int) -> Answered:
-    """Take the last moves of a trial back, or all of them."""
+    """Undo the last moves of a test run, or all of them."""
     with reading() as read:
-        kept = in_hand(read, draft_id)
-    if kept is None:
+        stored_run = in_hand(read, draft_id)
+    if stored_run is None:
         return look_again(draft_id)
-    return _keep(draft_id, kept, kept.script.upto(request.form.get("moves", 0, type=int)))
+    return _keep(draft_id, stored_run, stored_run.script.upto(request.form.get("moves", 0, type=int)))
 
 
 def _beginning(read: Reading, form: BoundForm) -> Script:
@@ -152,11 +153,11 @@ def _beginning(read: Reading, form: BoundForm) -> Script:
     return Script(begins=moment_of(day, OFFICE_OPENS), variables=data)
 
 
-# -- what is done in a trial ------------------------------------------------------------------------------------------
+# -- Actions --
 
 
 def _do(act: Act, read: Reading, trial: Trial, kept: Kept) -> str | None:
-    """Do an act; what hinders it is told, and what was done until then is kept."""
+    """Perform an action. If a move is rejected, show why and keep the moves made until then."""
     try:
         return act(read, trial, kept)
     except MoveRefused as refused:
@@ -164,36 +165,36 @@ def _do(act: Act, read: Reading, trial: Trial, kept: Kept) -> str | None:
         return None
 
 
-def _answer(read: Reading, trial: Trial, kept: Kept) -> str | None:
-    wanted = read_key(request.form.get("task", ""))
-    task = trial.task(wanted)
-    form = task_form(trial, task)
-    typed = form.keep_declared(request.form.to_dict(flat=False))
+def _answer(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
+    answer = read_key(request.form.get("task", ""))
+    task = trial_run.task(answer)
+    form = task_form(trial_run, task)
+    inputs = form.keep_declared(request.form.to_dict(flat=False))
     if request.form.get("examples"):
-        bound = answered(form, task.variables, typed, bangkok_date(trial.now))
+        bound = answered(form, task.variables, inputs, bangkok_date(trial_run.now))
     else:
-        bound = form.submit(task.variables, typed)
+        bound = form.submit(task.variables, inputs)
     if bound.errors:
-        return _show_task(read, trial, kept, bound)
+        return _show_task(read, trial_run, stored_run, bound)
     outcome = str(bound.outcome.value) if bound.outcome else None
-    trial.do(dataclasses.replace(wanted, values=dict(bound.values), outcome=outcome))
+    trial_run.do(dataclasses.replace(answer, values=dict(bound.values), outcome=outcome))
     return None
 
 
-def _wait(read: Reading, trial: Trial, kept: Kept) -> str | None:
+def _wait(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
     if request.form.get("next"):
-        following = trial.next_move
+        following = trial_run.next_move
         if following is None:
             raise MoveRefused(Hindrance.PAST)
-        trial.do(following[1])
+        trial_run.do(following[1])
         return None
-    form = day_form(trial, request.form.to_dict(flat=False))
+    form = day_form(trial_run, request.form.to_dict(flat=False))
     if form.errors:
-        page = trial_page(read, read.drafts.get(kept.draft_id), kept, trial, day=form)
-        return render_template("processes/try.html", page=page, mark=kept.mark)
+        page = trial_page(read, read.drafts.get(stored_run.draft_id), stored_run, trial_run, day=form)
+        return render_template("processes/try.html", page=page, mark=stored_run.mark)
     day = form.values["day"]
     assert isinstance(day, dt.date)
-    trial.do(Date(until=moment_of(day, OFFICE_OPENS)))
+    trial_run.do(Date(until=moment_of(day, OFFICE_OPENS)))
     return None
 
 
@@ -208,75 +209,78 @@ def _send(read: Reading, trial: Trial, kept: Kept) -> str | None:
     return None
 
 
-def _choose(_read: Reading, trial: Trial, _kept: Kept) -> None:
-    trial.do(Choice(element_id=request.form.get("ad_hoc", ""), chosen=request.form.get("element", "")))
+def _choose(_read: Reading, trial_run: Trial, _stored_run: Kept) -> None:
+    trial_run.do(Choice(element_id=request.form.get("ad_hoc", ""), chosen=request.form.get("element", "")))
 
 
-def _go_on(_read: Reading, trial: Trial, _kept: Kept) -> None:
-    go_on(trial)
+def _go_on(_read: Reading, trial_run: Trial, _stored_run: Kept) -> None:
+    go_on(trial_run)
 
 
 ACTS: Final[dict[str, Act]] = {"answer": _answer, "wait": _wait, "send": _send, "choose": _choose, "go_on": _go_on}
 
 
-# -- what is shown ----------------------------------------------------------------------------------------------------
+# -- Pages --
 
 
-def _show_task(read: Reading, trial: Trial, kept: Kept, bound: BoundForm | None = None) -> str:
-    """Show a task as whoever would have it sees it."""
-    wanted = read_key(request.values.get("task", ""))
-    task = trial.task(wanted)
-    form = bound or task_form(trial, task).open(task.variables)
-    depends = bool(form.hidden_boxes)
+def _show_task(read: Reading, trial_run: Trial, stored_run: Kept, bound: BoundForm | None = None) -> str:
+    """Show a task as its assignee would see it."""
+    answer = read_key(request.values.get("task", ""))
+    task = trial_run.task(answer)
+    form = bound or task_form(trial_run, task).open(task.variables)
+    has_conditional_fields = bool(form.hidden_boxes)
     for control in form.walk():
-        control.hidden = False  # nothing here follows what is typed; what does not apply is left out later
+        # This page does not react to input. Fields that do not apply are dropped on submission.
+        control.hidden = False
     return render_template(
         "processes/try_task.html",
-        draft_id=kept.draft_id,
+        draft_id=stored_run.draft_id,
         task=task,
-        key=key_of(wanted),
+        key=key_of(answer),
         holder=holders_of(read, [task])[task.id],
-        now=trial.now,
+        now=trial_run.now,
         form=form,
-        depends=depends,
-        mark=kept.mark,
+        depends=has_conditional_fields,
+        mark=stored_run.mark,
     )
 
 
-def _show_message(read: Reading, trial: Trial, kept: Kept, bound: BoundForm | None = None) -> str:
-    """Show what a message would bring, to be changed before it arrives."""
-    awaited = _awaited(trial)
+def _show_message(read: Reading, trial_run: Trial, stored_run: Kept, bound: BoundForm | None = None) -> str:
+    """Show the data of a message, which the tester can edit before delivering it."""
+    awaited = _awaited(trial_run)
     return render_template(
         "processes/try_message.html",
-        draft_id=kept.draft_id,
+        draft_id=stored_run.draft_id,
         awaited=awaited,
-        now=trial.now,
+        now=trial_run.now,
         form=bound or message_form(read, MESSAGES.get(awaited.name, {})),
-        mark=kept.mark,
+        mark=stored_run.mark,
     )
 
 
-def _awaited(trial: Trial) -> Awaited:
-    """Return the message that a page is about."""
-    wanted = (request.values.get("message", ""), request.values.get("key", ""))
-    found = next((each for each in trial.awaited if (each.name, each.correlation_key) == wanted), None)
-    if found is None:
+def _awaited(trial_run: Trial) -> Awaited:
+    """Return the awaited message that the request names."""
+    name_and_key = (request.values.get("message", ""), request.values.get("key", ""))
+    message = next(
+        (awaited for awaited in trial_run.awaited if (awaited.name, awaited.correlation_key) == name_and_key), None
+    )
+    if message is None:
         raise MoveRefused(Hindrance.NO_RECEIVER)
-    return found
+    return message
 
 
-# -- where one is led -------------------------------------------------------------------------------------------------
+# -- Storage and redirects --
 
 
 def in_hand(read: Reading, draft_id: int) -> Kept | None:
-    """Return the trial that a page was made of; None where it has changed since."""
-    read.drafts.get(draft_id)  # told alike wherever there is none
-    kept = find_trial(read.session, draft_id, current_user.person_id)
-    return kept if kept is not None and kept.mark == request.form.get("mark") else None
+    """Return the test run that the submitted page showed, or None if it has changed since."""
+    read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
+    stored_run = find_trial(read.session, draft_id, current_user.person_id)
+    return stored_run if stored_run is not None and stored_run.mark == request.form.get("mark") else None
 
 
-def _keep(draft_id: int, kept: Kept, after: Script) -> Response:
-    if not transact(lambda uow: change_trial(uow.session, kept, after, now=uow.now)):
+def _keep(draft_id: int, stored_run: Kept, script: Script) -> Response:
+    if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
         return look_again(draft_id)
     return _to_trial(draft_id)
 
@@ -286,7 +290,7 @@ def _to_trial(draft_id: int) -> Response:
 
 
 def look_again(draft_id: int) -> Response:
-    """Lead back to a trial that has changed since the page was made."""
+    """Redirect to a test run with a warning that it changed after the page was rendered."""
     flash(_("The test run has changed in another window: check the current status."), "due")
     return _to_trial(draft_id)
 

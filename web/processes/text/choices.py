@@ -1,4 +1,4 @@
-"""What the pickers of the editor offer: roles and their units, forms, work, dates, ladders, laws, messages and more."""
+"""The options of the editor's pickers, such as roles, units, forms, escalation policies and laws."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ WORK: Final[dict[str, LazyString]] = {
     "review.record": _l("Record the outcome for each plan"),
     "review.count_rest": _l("Count the plans that are still outstanding"),
 }
-"""What the product does by itself, in words, by the type that diagrams use."""
+"""The labels of the automatic steps, by the task type that diagrams use."""
 
 
 KEYS: Final[dict[str, LazyString]] = {
@@ -79,7 +79,7 @@ KEYS: Final[dict[str, LazyString]] = {
     "=cluster_key": _l("the plan of the same cluster"),
     "=cycle": _l("the same cycle"),
 }
-"""By what a message finds the run that waits for it."""
+"""The labels of the correlation keys, with which a message finds the instance that waits for it."""
 
 
 class Choice(TypedDict):
@@ -90,11 +90,11 @@ class Choice(TypedDict):
 
 
 Choices = dict[str, list[Choice]]
-"""The entries of all pickers by name; units stand under the kind of unit, `unit-province`."""
+"""The options of all pickers, by picker name. Units are listed by kind, for example `unit-province`."""
 
 
 def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None = None) -> Choices:
-    """Return what every picker offers for a draft with these files."""
+    """Return the options of every picker for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
     # The other shipped processes need a record of their feature, which a call activity cannot give them.
     callees = [version for version in deployed if version.key in ORDER or version.key not in SHIPPED]
@@ -105,24 +105,24 @@ def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
-        "processes": [_choice(found.key, translated(found.name) or found.key) for found in callees],
+        "processes": [_choice(callee.key, translated(callee.name) or callee.key) for callee in callees],
         "decisions": _decisions(files),
         "ladders": [
-            _choice(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()
+            _choice(policy.name, translated(policy.title)) for policy in read_ladders(read.session).ladders.values()
         ],
         "laws": _laws(read, deployed, files),
         "messages": [_choice(name, label(PROCESS_MESSAGES, name)) for name in sorted(messages())],
-        "keys": [_choice(key, str(words)) for key, words in KEYS.items()],
+        "keys": [_choice(key, str(key_label)) for key, key_label in KEYS.items()],
     }
 
 
 def level_of(role: str) -> str:
-    """Return the kind of units that have a role; empty where there is no such role."""
+    """Return the kind of unit that has a role, or an empty string for an unknown role."""
     return str(role_of(role).level) if find_role(role) is not None else ""
 
 
 def _roles(process_id: str | None) -> list[Choice]:
-    """Return the roles that can get a task. The case of a feature knows only its own province or cluster."""
+    """Return the roles that can get a task. A feature's process knows only its own province or cluster."""
     levels = {UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.NATION} if process_id in FEATURE_PROCESSES else {*UnitKind}
     roles = present_names().roles.items()
     return [
@@ -131,33 +131,35 @@ def _roles(process_id: str | None) -> list[Choice]:
 
 
 def _units() -> Choices:
-    """Return the units of which a role can be, by their kind; below a province, the office of the matter."""
+    """Return the units in which a role can exist, by kind. Below a province, that is the case's office."""
     kinds = {UnitKind.REGION: set(regions()), UnitKind.CLUSTER: set(clusters()), UnitKind.PROVINCE: set(provinces())}
     areas = area_choices(clusters_too=True)
-    found = {
+    units_by_kind = {
         f"unit-{kind}": [_choice(code, name) for code, name in areas if code in codes] for kind, codes in kinds.items()
     }
-    found |= {f"unit-{kind}": [_choice(OFFICE, _("Office that owns the case"))] for kind in IN_PROVINCES}
-    return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **found}
+    units_by_kind |= {f"unit-{kind}": [_choice(OFFICE, _("Office that owns the case"))] for kind in IN_PROVINCES}
+    return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **units_by_kind}
 
 
 def _forms(files: Mapping[str, bytes]) -> list[Choice]:
-    """Return the forms, each with the steps for which it is used already: people know those, and not its id."""
+    """Return the forms, labelled with the steps that use them, because users know those and not the IDs."""
     used = used_at(files, "form")
     return [_choice(form, " · ".join([*used.get(form, ()), form])) for form in sorted(form_ids(files))]
 
 
 def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[str, bytes]) -> list[Choice]:
-    """Return the laws on which steps rest: of the shipped processes, of the newest versions, and of this draft."""
-    elements = (element for one in deployed for element in read.deployments.process(one.id).elements.values())
-    found = {element.properties.get(BASIS, "") for element in elements}.union(legal_bases(), used_at(files, "law"))
-    return [_choice(law, translated(law)) for law in sorted(found - {""})]
+    """Return the legal bases cited in the shipped processes, the newest versions and this draft."""
+    elements = (
+        element for definition in deployed for element in read.deployments.process(definition.id).elements.values()
+    )
+    laws = {element.properties.get(BASIS, "") for element in elements}.union(legal_bases(), used_at(files, "law"))
+    return [_choice(law, translated(law)) for law in sorted(laws - {""})]
 
 
 def _decisions(files: Mapping[str, bytes]) -> list[Choice]:
     tables = {name: content for name, content in files.items() if name.endswith(".dmn")}
-    found = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
-    return [_choice(element.id, translated(element.name) or element.id) for element in found]
+    decisions = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
+    return [_choice(element.id, translated(element.name) or element.id) for element in decisions]
 
 
 def _choice(value: str, label: str) -> Choice:

@@ -1,4 +1,4 @@
-"""The decisions among the files of a process, as they are written."""
+"""Reads the source form of the DMN decisions in a process's files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The diagrams among the files of a draft, and what their steps say."""
+"""Finds the diagrams in a draft's files, and reads the names and settings of their steps."""
 
 from __future__ import annotations
 
@@ -22,22 +22,22 @@ def diagrams_in(files: Iterable[str]) -> list[str]:
 
 
 def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
-    """Return what people call the processes, steps and ways of all diagrams that can be read, by their ids."""
-    found: dict[str, str] = {}
+    """Return the display names of the processes, steps and paths in all readable diagrams, by ID."""
+    names: dict[str, str] = {}
     for diagram in _readable(files):
-        found |= {key: translated(name) for key, name in diagram.processes().items()} | names_of(diagram.steps())
-    return found
+        names |= {key: translated(name) for key, name in diagram.processes().items()} | names_of(diagram.steps())
+    return names
 
 
 def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
-    """Return the steps of all diagrams that can be read by their ids, each with its file and what people call it."""
-    found: dict[str, tuple[str, str]] = {}
+    """Return the file and display name of each step in all readable diagrams, by step ID."""
+    files_and_names: dict[str, tuple[str, str]] = {}
     for file in diagrams_in(files):
         for diagram in _readable({file: files[file]}):
             steps = diagram.steps()
             names = names_of(steps)
-            found |= {step.id: (file, names[step.id]) for step in steps}
-    return found
+            files_and_names |= {step.id: (file, names[step.id]) for step in steps}
+    return files_and_names
 
 
 def empty_diagrams(files: Mapping[str, bytes]) -> list[str]:
@@ -51,23 +51,23 @@ def empty_diagrams(files: Mapping[str, bytes]) -> list[str]:
 
 
 def lane_names(files: Mapping[str, bytes]) -> list[str]:
-    """Return what the lanes of all diagrams that can be read are called."""
+    """Return the names of the lanes in all readable diagrams."""
     return [name for diagram in _readable(files) for name in diagram.lanes().values()]
 
 
 def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
     """Return the names of the steps that use each form (`form`) or decision (`decision`) of a draft."""
-    found: dict[str, list[str]] = {}
+    step_names: dict[str, list[str]] = {}
     for diagram in _readable(files):
         steps = diagram.steps()
         names = names_of(steps)
         for step in steps:
             if used := step.settings.get(setting):
-                found.setdefault(used, []).append(names[step.id])
+                step_names.setdefault(used, []).append(names[step.id])
     for process, tables in TABLES.items():
         if setting == "decision" and f"{process}.bpmn" in files:
-            found = {key: [_("Criteria check")] for key in tables} | found
-    return found
+            step_names = {key: [_("Criteria check")] for key in tables} | step_names
+    return step_names
 
 
 def _readable(files: Mapping[str, bytes]) -> Iterator[DiagramSteps]:

@@ -1,7 +1,7 @@
 """Describes the findings of deployment validation in the language of the page.
 
-It fills the rules of the engine and of the domain with their facts. For a path on which a plan gets stuck, it gives a
-short list of steps and the elements to highlight.
+The message of each engine or domain rule is filled in with the finding's facts. A path on which a plan gets stuck is
+described by a short list of steps and the elements to highlight.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _SHOWN: Final = 6
 
 log = structlog.get_logger("web.processes")
 
-# Words that the gate itself puts between the facts of a file; what a file says is never translated.
+# Phrases that the validator itself uses as facts. Text quoted from a file is not translated.
 _WORDS: Final[dict[str, LazyString]] = {
     "a date or a cycle": _l("a date or a cycle"),
     "a date or a duration": _l("a date or a duration"),
@@ -136,7 +136,8 @@ _NAMED: Final = frozenset(
     }
 )
 _SHAPES: Final = frozenset({"kind", "event"})
-_QUOTED: Final = re.compile(r"`([^`]*)`")  # as the gate marks what a file says, for terminals and logs
+# The validator quotes a file's text in backticks, for terminals and logs.
+_QUOTED: Final = re.compile(r"`([^`]*)`")
 _CAPITAL: Final = re.compile(r"(?<=[a-z])[A-Z]")
 
 
@@ -154,11 +155,15 @@ def stuck_path(problem: Problem, names: Mapping[str, str]) -> StuckPath | None:
     if not isinstance(problem, StuckProblem):
         return None
     path, last = problem.path, problem.path[-1]
-    drawn = next(step.process_id for step in reversed(path) if step.element_id == problem.element_id)
-    ids = [one for step in path if step.process_id == drawn for one in (step.element_id, *step.flows)]
+    process_id = next(step.process_id for step in reversed(path) if step.element_id == problem.element_id)
+    ids = [
+        element_id for step in path if step.process_id == process_id for element_id in (step.element_id, *step.flows)
+    ]
     lines = [*_lines(path[:-1], names), _("The case gets stuck at “%(step)s”.", step=_line(last, names))]
-    cut = len(lines) - _SHOWN if len(lines) > _SHOWN + 1 else 0
-    return StuckPath(lines[:cut], lines[cut:], {"kind": "stuck", "path": ids, "focus": problem.element_id})
+    collapsed_count = len(lines) - _SHOWN if len(lines) > _SHOWN + 1 else 0
+    return StuckPath(
+        lines[:collapsed_count], lines[collapsed_count:], {"kind": "stuck", "path": ids, "focus": problem.element_id}
+    )
 
 
 def _lines(path: Sequence[PathStep], names: Mapping[str, str]) -> Iterator[str]:
@@ -196,7 +201,7 @@ class ToldProblem:
     refuses: bool
     file: str
     element_id: str
-    place: str  # what people call the element; empty where it has nothing but an id
+    place: str  # The element's display name, or empty if it has only an ID.
     line: int | None
     message: str
     remedy: str
@@ -205,47 +210,47 @@ class ToldProblem:
     consequences: tuple[str, ...] = ()  # the messages of other problems with the same cause
     deleted_flow: tuple[str, str] | None = None  # its source and target, which the editor offers to connect
     path: StuckPath | None = None
-    is_hint: bool = False  # it says how to begin, and is shown as neither an error nor a warning
+    is_hint: bool = False  # Advice on how to begin, shown as neither an error nor a warning.
 
     @property
     def needs_grounds(self) -> bool:
-        """Tell whether a change of the law lets it pass."""
+        """Whether the problem is accepted if the proposal cites a change in the law."""
         return self.rule in NEED_GROUNDS
 
     @property
     def with_line(self) -> str:
-        """The message and its line of the file, for where it is shown by itself."""
+        """The message with its line number, for display on its own."""
         return f"{self.message} ({_('line %(number)s', number=self.line)})" if self.line else self.message
 
     @property
     def mark(self) -> str:
-        """What tells this finding from the others of the same diagram, from one page to the next."""
+        """A key that identifies this finding within its diagram across requests."""
         return key_of(self.rule, self.element_id, sorted(self.facts.items()))[:16]
 
 
 def told_all(problems: Iterable[Problem], files: Mapping[str, bytes] | None = None) -> list[ToldProblem]:
-    """Return problems in words: those that refuse first, then by file and place.
+    """Describe problems, errors first and then by file and line.
 
-    With the files that were checked, processes and steps are called by their names, not by ids that nobody gave them.
+    If the checked files are passed, processes and steps appear with their names instead of their generated IDs.
     """
     names = names_in(files or {})
-    told = [told_problem(problem, names) for problem in problems]
-    return sorted(told, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
+    descriptions = [told_problem(problem, names) for problem in problems]
+    return sorted(descriptions, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
 
 
 @cache
 def rules() -> dict[str, Rule]:
-    """Return every rule that the gate knows, by code."""
+    """Return every validation rule, by code."""
     return {**GATE_RULES, **DOMAIN_RULES}
 
 
 def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
-    """Return a fact as the page says it: kinds of shapes as the menus of the editor call them."""
+    """Format a fact for the page. Kinds of shape get the names that the editor's menus use."""
     if not value.strip():
         return str(_WORDS["nothing"])
-    known = value.split(", ") if name in _NAMED else []
-    if not names.keys().isdisjoint(known):
-        return ", ".join(f"“{names[each]}”" if each in names else each for each in known)
+    element_ids = value.split(", ") if name in _NAMED else []
+    if not names.keys().isdisjoint(element_ids):
+        return ", ".join(f"“{names[key]}”" if key in names else key for key in element_ids)
     if name == "role_name":
         return role_words(value)
     if name not in _VERBATIM and has_thai(value):
@@ -254,7 +259,7 @@ def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
 
 
 def _own_words(name: str, value: str) -> str:
-    """Return a fact that the gate has put into words itself."""
+    """Translate a fact that the validator has phrased itself."""
     if value in _WORDS:
         return str(_WORDS[value])
     if name in {"reason", "encoding"}:
@@ -262,14 +267,14 @@ def _own_words(name: str, value: str) -> str:
     if name == "place" and value.startswith("rule "):
         return str(_("rule %(number)s", number=value.removeprefix("rule ")))
     if name in _SHAPES:
-        words = _CAPITAL.sub(lambda capital: f" {capital[0].lower()}", value)
-        return str(_(words[:1].upper() + words[1:]))
+        shape_name = _CAPITAL.sub(lambda capital: f" {capital[0].lower()}", value)
+        return str(_(shape_name[:1].upper() + shape_name[1:]))
     mapping, _to, variable = value.partition(" to ")
     return f"{_WORDS[mapping]} “{variable}”" if variable and mapping in _WORDS else value
 
 
 def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
-    """Return one problem in words, given the names of the elements by id."""
+    """Describe one problem. `names` are the names of the elements, by ID."""
     message, remedy = problem.message, problem.remedy
     rule = rules().get(problem.rule)
     if rule is not None:
@@ -277,8 +282,9 @@ def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
         if "why_th" in facts and language() == "th":
             facts["why"] = facts["why_th"]
         try:
+            # Assigned together, so that both keep their original text if either translation fails.
             message, remedy = _(rule.message).format(**facts), _(rule.remedy).format(**facts)
-        except (KeyError, IndexError, ValueError):  # the catalogue names a fact that there is not
+        except (KeyError, IndexError, ValueError):  # The translation names a fact that does not exist.
             log.exception("gate_text_unusable", rule=problem.rule)
     return ToldProblem(
         rule=problem.rule,
@@ -286,7 +292,7 @@ def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
         file=problem.file,
         element_id=problem.element_id or "",
         place=names.get(problem.element_id or "", ""),
-        line=None if "at_line" in problem.facts else problem.line,  # else it would be told twice
+        line=None if "at_line" in problem.facts else problem.line,  # The message already names the line.
         message=_QUOTED.sub(r"“\1”", message),
         remedy=_QUOTED.sub(r"“\1”", remedy),
         facts=problem.facts,

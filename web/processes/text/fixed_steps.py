@@ -46,9 +46,9 @@ class EditorContract(TypedDict):
 
 
 def requirement_words(requirement: Requirement, title: Callable[[Action], str], *, brief: bool = False) -> str:
-    """Return what a requirement fixes about its step. `title` names other steps. `brief` shortens long lists."""
+    """Describe how a requirement restricts its step. `title` names other steps. `brief` shortens lists."""
 
-    def listed(actions: Sequence[Action]) -> str:
+    def list_steps(actions: Sequence[Action]) -> str:
         names = [f"“{title(action)}”" for action in actions]
         if brief and len(names) > _MOST_NAMES:
             return str(_("%(step)s and %(count)s other steps", step=names[0], count=len(names) - 1))
@@ -58,15 +58,19 @@ def requirement_words(requirement: Requirement, title: Callable[[Action], str], 
         case Required(after=Action() as earlier):
             sentences = [_("Each time that a case passes “%(step)s”, this step must follow.", step=title(earlier))]
             if requirement.before:
-                sentences.append(_("It must come before %(steps)s.", steps=listed(requirement.before)))
+                sentences.append(_("It must come before %(steps)s.", steps=list_steps(requirement.before)))
         case Required(before=()):
             sentences = [_("This step must stay, and no path may skip it.")]
         case Required(approved=True):
-            sentences = [_("This step must stay, and must approve before %(steps)s.", steps=listed(requirement.before))]
+            sentences = [
+                _("This step must stay, and must approve before %(steps)s.", steps=list_steps(requirement.before))
+            ]
         case Required():
-            sentences = [_("This step must stay, and must come before %(steps)s.", steps=listed(requirement.before))]
+            sentences = [
+                _("This step must stay, and must come before %(steps)s.", steps=list_steps(requirement.before))
+            ]
         case NotFollowedBy():
-            sentences = [_("These steps cannot come after it: %(steps)s.", steps=listed(requirement.actions))]
+            sentences = [_("These steps cannot come after it: %(steps)s.", steps=list_steps(requirement.actions))]
         case _:
             sentences = [_("Its role cannot be changed.")]
     if isinstance(requirement, Required) and all(requirement.when):
@@ -75,12 +79,12 @@ def requirement_words(requirement: Requirement, title: Callable[[Action], str], 
 
 
 def law_words() -> str:
-    """Return what is fixed about a step that the law requires."""
+    """Explain the restriction on a step that the law requires."""
     return str(_("To remove, bypass or reassign it to another role or unit, the proposal must cite the legal change."))
 
 
 def editor_contract(read: Reading, process_id: str) -> EditorContract:
-    """Return what the diagram editor needs to mark the steps of a process while somebody draws."""
+    """Return the data with which the diagram editor marks the fixed steps of a process."""
     contract = CONTRACTS.get(process_id, Contract(process_id))
     actions = [
         EditorAction(
@@ -101,8 +105,8 @@ def fixed_notes(read: Reading, process: Process) -> dict[str, list[FixedNote]]:
     notes = {step: [note] for step, note in _law_notes(read, process.id).items()}
     for step in process.elements:
         action = contract.action_at(process, step)
-        if action and (of_action := _action_notes(contract, action)):
-            notes.setdefault(step, []).extend(of_action)
+        if action and (action_notes := _action_notes(contract, action)):
+            notes.setdefault(step, []).extend(action_notes)
     return notes
 
 

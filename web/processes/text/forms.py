@@ -1,4 +1,4 @@
-"""What a form is called and what it asks, in its own words."""
+"""Reads the title and the field labels of a stored form."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
 
 
 def form_title(form_id: str, steps: Iterable[str]) -> str:
-    """Return what people call a form: its name, but its steps where that is a program's, such as `plan-draft`."""
+    """Return a form's ID as its title or, for a technical ID such as `plan-draft`, the names of its steps."""
     return (", ".join(steps) if _OF_PROGRAMS.fullmatch(form_id) else "") or form_id
 
 
@@ -23,12 +23,12 @@ def labels_in(content: bytes) -> dict[str, str]:
 
 
 def form_fields(content: bytes) -> list[str]:
-    """Return what a form asks, in its own words; nothing where it cannot be read."""
+    """Return the labels of a form's input fields, or nothing if the form cannot be read."""
     return [translated(field.label) for field in asked_in(content) if field.label]
 
 
 def asked_in(content: bytes) -> Sequence[Field]:
-    """Return the fields that ask something; none where the form cannot be read."""
+    """Return a form's input fields, or nothing if the form cannot be read."""
     try:
         schema = parse_form(content)
     except FormSchemaError:

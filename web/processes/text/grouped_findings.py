@@ -21,7 +21,7 @@ _NOT_DRAWN_YET: Final = frozenset({"event_without_outgoing", "no_end"})
 
 
 def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[str, bytes]) -> list[ToldProblem]:
-    """Return the problems of a draft in words, errors first, with the other effects of each cause as `consequences`.
+    """Describe a draft's problems, errors first, with the other effects of each cause as `consequences`.
 
     A diagram without steps gets a hint on how to begin in place of the problems that only say that it is empty.
     """
@@ -61,24 +61,24 @@ def _first_step_hint(file: str) -> ToldProblem:
 def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:
     """Lead with the problem that is best fixed first. The finding blocks the draft if any of its problems does."""
 
-    def rank(one: ToldProblem) -> tuple[bool, ...]:
-        at_gap = one.element_id in group.beside and not one.needs_grounds
+    def rank(problem: ToldProblem) -> tuple[bool, ...]:
+        at_gap = problem.element_id in group.beside and not problem.needs_grounds
         return (
-            one.path is not None,
-            at_gap and one.refuses and one.rule != RESULT_GONE.code,
-            one.rule == REQUIRED_STEP_GONE.code,
-            at_gap and one.rule in {"implicit_start", "unreachable"},
-            one.refuses,
+            problem.path is not None,
+            at_gap and problem.refuses and problem.rule != RESULT_GONE.code,
+            problem.rule == REQUIRED_STEP_GONE.code,
+            at_gap and problem.rule in {"implicit_start", "unreachable"},
+            problem.refuses,
             at_gap,
-            one.rule != "gateway_idle",  # its button would delete the gateway too
+            problem.rule != "gateway_idle",  # That rule's fix button would delete the gateway too.
         )
 
-    told = sorted((told_problem(one, names) for one in group.problems), key=rank, reverse=True)
-    first, *others = told
+    problems = sorted((told_problem(problem, names) for problem in group.problems), key=rank, reverse=True)
+    first, *others = problems
     if not others:
         return first
-    lines = (f"{one.place}: {one.message}" if one.place else one.message for one in others)
-    refuses = any(one.refuses for one in told)
+    lines = (f"{problem.place}: {problem.message}" if problem.place else problem.message for problem in others)
+    refuses = any(problem.refuses for problem in problems)
     return replace(
         first, refuses=refuses, cause=_cause(group, names), consequences=tuple(lines), deleted_flow=group.deleted_flow
     )

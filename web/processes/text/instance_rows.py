@@ -1,4 +1,4 @@
-"""Runs as lists name them: each with the plan or cycle that it is about."""
+"""Pairs the instances in a list with the plan or cycle that each is about."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ RUNS_OF_PAGE: Final = 25
 
 @dataclass(frozen=True, slots=True)
 class RunLine:
-    """One run with what it is about."""
+    """An instance with its subject."""
 
     instance: Instance
     subject: Subject | None
 
 
 def run_lines(read: Reading, instances: Sequence[Instance]) -> list[RunLine]:
-    """Return runs with what they are about."""
+    """Return the instances with their subjects, which are loaded together."""
     keys = [instance.business_key for instance in instances if instance.business_key]
     subjects = composition().panels.subjects(read, keys)
     return [RunLine(instance, subjects.get(instance.business_key or "")) for instance in instances]

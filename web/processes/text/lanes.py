@@ -1,4 +1,4 @@
-"""Lanes show who does the steps: whose a lane is, and which steps stand in the lane of somebody else."""
+"""Finds the role that owns each lane, and the steps that are in another role's lane."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ blueprint.add_app_template_global(lane_words)
 
 
 class Owner(TypedDict):
-    """Whose a lane is: the role, and how a step of it is written."""
+    """The role that owns a lane, and the assignee expression for its steps."""
 
     role: str
     who: str
 
 
 class Stray(TypedDict):
-    """A step in the lane of another role than its own."""
+    """A step that is in another role's lane."""
 
     id: str
     lane: str
@@ -36,21 +36,25 @@ class Stray(TypedDict):
 
 
 class Lanes(TypedDict):
-    """The lanes that are somebody's, by name, and the steps that stand elsewhere than they belong."""
+    """The owners of the lanes, by lane name, and the misplaced steps."""
 
     owners: dict[str, Owner]
     strays: list[Stray]
 
 
 def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
-    """Return whose the lanes are: of the role that they are called by, else of the one that does most of their steps.
+    """Return each lane's owner: the role that it is named after, or else the role with most of its steps.
 
-    `names` are those of lanes that may be empty.
+    `names` adds lanes that may have no steps.
     """
     tasks: dict[str, list[tuple[Element, tuple[str, str]]]] = {name: [] for name in names}
-    for element, who in _tasks(processes):
-        tasks.setdefault(element.lane or "", []).append((element, who))
-    owners = {lane: owner for lane, own in tasks.items() if lane and (owner := _owner(lane, [who for _e, who in own]))}
+    for element, assignee in _tasks(processes):
+        tasks.setdefault(element.lane or "", []).append((element, assignee))
+    owners = {
+        lane: owner
+        for lane, own in tasks.items()
+        if lane and (owner := _owner(lane, [assignee for _e, assignee in own]))
+    }
     strays = [
         Stray(id=element.id, lane=lane, text=_told(element, lane, role))
         for lane, owner in owners.items()
@@ -61,21 +65,27 @@ def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
 
 
 def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choice]]:
-    """Return where a step can be put: the lanes that there are, and a new one for each role that has none."""
+    """Return the lanes that a step can move to: the existing ones, and a new one for each other role."""
     names = present_names()
-    have = {role_named(lane, names) for lane in lanes}
-    there: list[Choice] = [{"value": lane, "label": lane_words(lane)} for lane in lanes]
+    roles_with_lane = {role_named(lane, names) for lane in lanes}
+    existing: list[Choice] = [{"value": lane, "label": lane_words(lane)} for lane in lanes]
     new: list[Choice] = [
-        {"value": one["label"], "label": one["label"]} for one in choices["roles"] if one["value"] not in have
+        {"value": role["label"], "label": role["label"]}
+        for role in choices["roles"]
+        if role["value"] not in roles_with_lane
     ]
-    return {words: found for words, found in ((str(_("Existing lanes")), there), (str(_("Add a lane")), new)) if found}
+    return {
+        words: found for words, found in ((str(_("Existing lanes")), existing), (str(_("Add a lane")), new)) if found
+    }
 
 
 def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
-    """Return for each task of one role the lane of that role: its own, another one, or a new one."""
-    doers = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
-    tasks = [(step, who) for step, who in doers if who is not None and find_role(who[0]) is not None]
-    owners = {lane: _owner(lane, [who for step, who in tasks if step.lane == lane]) for lane in lanes}
+    """Return the lane for each single-role task: its current lane, another of its role, or a new one."""
+    assignees = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
+    tasks = [
+        (step, assignee) for step, assignee in assignees if assignee is not None and find_role(assignee[0]) is not None
+    ]
+    owners = {lane: _owner(lane, [assignee for step, assignee in tasks if step.lane == lane]) for lane in lanes}
     role_of = {lane: owner["role"] for lane, owner in owners.items() if owner}
     lane_of = {role: lane for lane, role in reversed(role_of.items())}
     return {
@@ -85,22 +95,22 @@ def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]
 
 
 def _tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, tuple[str, str]]]:
-    """Yield the tasks of one known role each, with role and unit."""
+    """Yield the tasks that are assigned to one known role, each with its role and unit."""
     for process in processes:
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
-            who = read_who(f"={groups.text}" if groups.is_feel else groups.text) if groups is not None else None
-            if who is not None and find_role(who[0]) is not None:
-                yield element, who
+            assignee = read_who(f"={groups.text}" if groups.is_feel else groups.text) if groups is not None else None
+            if assignee is not None and find_role(assignee[0]) is not None:
+                yield element, assignee
 
 
-def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
-    counts = Counter(role for role, _unit in doers)
-    role = role_named(lane, present_names()) or next((one for one in counts if 2 * counts[one] > len(doers)), "")
+def _owner(lane: str, assignees: list[tuple[str, str]]) -> Owner | None:
+    counts = Counter(role for role, _unit in assignees)
+    role = role_named(lane, present_names()) or next((code for code in counts if 2 * counts[code] > len(assignees)), "")
     if not role:
         return None
-    usual = usual_unit(role)
-    unit = next((unit for (one, unit), _count in Counter(doers).most_common() if one == role), usual)
+    default_unit = usual_unit(role)
+    unit = next((unit for (code, unit), _count in Counter(assignees).most_common() if code == role), default_unit)
     return {"role": role, "who": write_who(role, unit)}
 
 

@@ -1,4 +1,4 @@
-"""The offices that diagrams name, by their names: read once with the files, and kept for the request."""
+"""Loads the names of the offices that diagrams mention, and caches them for the request."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")
 
 
 def note_offices(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
-    """Return the names of the offices that these files name, by code; `unit_words` knows them from now on."""
+    """Return the names of the offices in these files by code, and cache them for `unit_words`."""
     diagrams = (content for name, content in files.items() if name.endswith(".bpmn"))
     codes = {code.decode() for content in diagrams for code in _OFFICE.findall(content)}
-    found = {code: names[0] for code, names in unit_names(read.session, codes).items()}
-    if found:
-        g.named_offices = g.get("named_offices", {}) | found
-    return found
+    office_names = {code: names[0] for code, names in unit_names(read.session, codes).items()}
+    if office_names:
+        g.named_offices = g.get("named_offices", {}) | office_names
+    return office_names
 
 
 def unit_words(code: str) -> str:
-    """Return the name of an office that was noted, else that of the area."""
-    known: Mapping[str, str] = g.get("named_offices", {}) if has_app_context() else {}
-    return known.get(code) or area_name(code)
+    """Return the cached name of an office, or else the name of the area with this code."""
+    office_names: Mapping[str, str] = g.get("named_offices", {}) if has_app_context() else {}
+    return office_names.get(code) or area_name(code)

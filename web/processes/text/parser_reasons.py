@@ -1,4 +1,4 @@
-"""Why a parser could not read an expression or a file, in the language of the page."""
+"""Translates a parser's reason for rejecting an expression or a file."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ REASONS: Final = (
     "']', ')' or '[' at the end of the range",
     "at most {limit} operators of different kinds in a row",
     "at most {limit} steps of a path",
-    # XML: ours, and those of libxml2 that a slip of the hand or a file cut short brings
+    # XML: the engine's messages, and those of libxml2 for typing errors and truncated files
     "bytes that are not {encoding}",
     "its XML declaration is none",
     "Document is empty",
@@ -67,17 +67,18 @@ REASONS: Final = (
     "Unterminated string starting at",
     "Extra data",
 )
-"""What parsers say, letter for letter, with what differs in braces; the first that fits counts."""
+"""The parsers' exact messages, with placeholders in braces. The first match is used."""
 
-_SAID_BY_THE_PARSER: Final = frozenset({"reason", "expected"})  # all other facts are the file's own, or numbers
+# Other placeholders hold the file's text or numbers.
+_SAID_BY_THE_PARSER: Final = frozenset({"reason", "expected"})
 _FACT: Final = re.compile(r"\\\{(\w+)\\\}")  # in an escaped text
 
 
 def reason_words(said: str) -> str:
-    """Return a parser's reason as the page says it; one that is not known here, as it is."""
+    """Translate a parser's message. An unknown message is returned unchanged."""
     for reason in REASONS:
-        if found := _pattern(reason).fullmatch(said):
-            facts = found.groupdict()
+        if match := _pattern(reason).fullmatch(said):
+            facts = match.groupdict()
             facts.update({name: reason_words(facts[name]) for name in _SAID_BY_THE_PARSER & facts.keys()})
             return str(_(reason)).format(**facts)
     return said

@@ -1,4 +1,4 @@
-"""Repairs in words: what is done, why it cannot be, what ends and begins by it, and what becomes of times."""
+"""Texts for repairs: the actions, their obstacles, and their effects on tasks and deadlines."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.RETRY: (_l("Retry failed work"), _l("Runs the failed work again.")),
     RepairAct.END: (_l("End the whole case"), _l("All open tasks disappear. It cannot be started again.")),
 }
-"""What can be done, each with what comes of it, as people choose among them."""
+"""The label and explanation of each action that the repair form offers."""
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it continues."),
@@ -81,8 +81,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.NOT_ALONE: _l("Ending the case cannot be combined with other actions."),
 }
-_OF_THE_GATE: Final = {one.__name__: one.code for one in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
-"""By the word with which the message of failed work begins."""
+_OF_THE_GATE: Final = {error.__name__: error.code for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
+"""The codes of precondition errors, by the class name with which a failed job's message begins."""
 _KINDS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
     "job": _l("automatic step"),
@@ -94,34 +94,34 @@ _KINDS: Final[dict[str, LazyString]] = {
 }
 
 Names = Mapping[str, str]
-"""What each element is called."""
+"""The display names of elements, by ID."""
 Say = Callable[[Mapping[str, object]], str]
-"""Answers values in words."""
+"""A function that describes variables as text."""
 
 
 def obstacle_words(obstacle: Obstacle, names: Names) -> str:
     """Return why a repair cannot be done, and what can be done instead."""
     element = obstacle.element_id or obstacle.to
-    if refusal := _OF_THE_GATE.get(obstacle.message.partition(":")[0]):
-        return str(ERROR_MESSAGES[refusal])
+    if error_code := _OF_THE_GATE.get(obstacle.message.partition(":")[0]):
+        return str(ERROR_MESSAGES[error_code])
     return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
 
 
 def place_words(element_id: str, items: Iterable[str], names: Names) -> str:
-    """Return a step where something stands, and for which of several where it is done for each."""
+    """Return the name of a step and, for a multi-instance step, of the items."""
     step = names.get(element_id, element_id)
-    whom = " › ".join(_item(item) for item in items)
-    return f"{step}: {whom}" if whom else step
+    item_names = " › ".join(_item(item) for item in items)
+    return f"{step}: {item_names}" if item_names else step
 
 
 def waiting_words(kind: str, place: str, due: dt.datetime | None) -> str:
-    """Return something for which a run waits at a place: what it is, and until when."""
-    words = f"{place} ({label(_KINDS, kind)})"
-    return str(_("%(what)s, due on %(date)s", what=words, date=short_date(due))) if due else words
+    """Describe what an instance waits for at a step, with the due date if there is one."""
+    description = f"{place} ({label(_KINDS, kind)})"
+    return str(_("%(what)s, due on %(date)s", what=description, date=short_date(due))) if due else description
 
 
 def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None) -> str:
-    """Return what becomes of a time that ran."""
+    """Describe how a step's deadline changes."""
     old, new = (short_date(moment) if moment is not None else "" for moment in (before, after))
     if not new:
         return str(_("%(step)s: no date any more, it was %(before)s", step=step, before=old))
@@ -132,14 +132,14 @@ def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None)
     return str(_("%(step)s: %(after)s instead of %(before)s", step=step, after=new, before=old))
 
 
-def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, say: Say) -> list[str]:
-    """Return what a repair does, a sentence a step; `places` says where its tokens stood, each a step and items."""
+def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, describe_values: Say) -> list[str]:
+    """Describe each step of a repair in a sentence. `places` maps each token to its element ID and items."""
     return [
         _step(
             str(step.act),
             [places[token] for token in step.tokens if token in places],
             step.to,
-            say(step.variables) if step.variables else "",
+            describe_values(step.variables) if step.variables else "",
             names,
             basis=translated(step.basis),
         )
@@ -147,15 +147,15 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
     ]
 
 
-def done_words(details: Mapping[str, Any], names: Names, say: Say) -> str:
-    """Return what was done by a repair, as its line of history tells it."""
+def done_words(details: Mapping[str, Any], names: Names, describe_values: Say) -> str:
+    """Describe a repair from the details of its audit entry."""
     steps = details.get("steps", ())
     return "; ".join(
         _step(
             step["act"],
             _places(step),
             step.get("to", ""),
-            say(step.get("variables", {})),
+            describe_values(step.get("variables", {})),
             names,
             basis=step.get("basis", ""),
         )
@@ -166,7 +166,7 @@ def done_words(details: Mapping[str, Any], names: Names, say: Say) -> str:
 def history_details(
     details: Mapping[str, Any], names: Names, people: Names, *, by: str
 ) -> Iterator[tuple[str, list[str]]]:
-    """Yield what a line of history tells of a repair: who asked and approved, what ended and began."""
+    """Yield the labelled details of a repair: who requested and approved it, and what ended and began."""
     if asked_by := details.get("asked_by"):
         yield str(_("Requested by")), [people.get(asked_by, asked_by)]
         approval = _("Done alone, without a second person") if details.get("alone") else people.get(by, by)
@@ -175,15 +175,15 @@ def history_details(
         if waits:
             yield (
                 str(title),
-                [waiting_words(kind, place_words(at, items, names), due) for kind, at, due, *items in waits],
+                [waiting_words(kind, place_words(step, items, names), due) for kind, step, due, *items in waits],
             )
     if times := details.get("times"):
-        told = [time_words(names.get(element_id, element_id), old, new) for element_id, _choice, old, new in times]
-        yield str(_("Due date")), told
+        changes = [time_words(names.get(element_id, element_id), old, new) for element_id, _choice, old, new in times]
+        yield str(_("Due date")), changes
 
 
 def _item(item: str) -> str:
-    """Return what an item is called: a unit that is told by its code by its name, one without a name by its number."""
+    """Return the display name of a multi-instance item: an area's name, a number, or the item itself."""
     if item.isdigit():
         return str(_("no. %(number)s", number=item))
     unit = item.rpartition("@")[2]
@@ -191,23 +191,28 @@ def _item(item: str) -> str:
 
 
 def _places(step: Mapping[str, Any]) -> list[Sequence[str]]:
-    at = step.get("at", ())
-    return [(one, *items) for one, items in zip(at, step.get("items") or [()] * len(at), strict=True)]
+    element_ids = step.get("at", ())
+    return [
+        (element_id, *items)
+        for element_id, items in zip(element_ids, step.get("items") or [()] * len(element_ids), strict=True)
+    ]
 
 
-def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Names, *, basis: str) -> str:
-    here = ", ".join(dict.fromkeys(f"“{place_words(one, items, names)}”" for one, *items in at))
-    there = f"“{names.get(to, to)}”"
-    said = {
-        RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=here, there=there),
-        RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),
-        RepairAct.SKIP: _("%(here)s is skipped", here=here),
+def _step(
+    action: str, positions: Sequence[Sequence[str]], target_id: str, data: str, names: Names, *, basis: str
+) -> str:
+    sources = ", ".join(dict.fromkeys(f"“{place_words(element_id, items, names)}”" for element_id, *items in positions))
+    target = f"“{names.get(target_id, target_id)}”"
+    sentence = {
+        RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=sources, there=target),
+        RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=sources, there=target),
+        RepairAct.SKIP: _("%(here)s is skipped", here=sources),
         RepairAct.LEAVE_OUT: _(
-            "The case continues without the decision at %(here)s: %(basis)s", here=here, basis=basis
+            "The case continues without the decision at %(here)s: %(basis)s", here=sources, basis=basis
         ),
-        RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=here),
+        RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=sources),
         RepairAct.SET: _("Data corrected: %(data)s", data=data),
         RepairAct.RETRY: _("Failed work is tried again"),
         RepairAct.END: _("The whole case ends"),
-    }[RepairAct(act)]
-    return f"{said}; {data}" if data and act == RepairAct.SKIP else str(said)
+    }[RepairAct(action)]
+    return f"{sentence}; {data}" if data and action == RepairAct.SKIP else str(sentence)

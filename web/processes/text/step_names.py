@@ -1,4 +1,7 @@
-"""What people call a step: by its name, else by what it is and where; a way by the steps that it connects."""
+"""Display names for steps and paths.
+
+An unnamed step is described by its kind and position. A path is described by the steps that it connects.
+"""
 
 from __future__ import annotations
 
@@ -42,12 +45,12 @@ KINDS: Final = {
 
 
 def name_of(step: Step) -> str:
-    """Return what people call a step."""
+    """Return a step's name, or its kind if it has no name."""
     return translated(step.name) or kind_of(step)
 
 
 def kind_of(step: Step) -> str:
-    """Return what a step is, in the words of the diagram's own menus."""
+    """Return a step's kind as the editor's menus name it."""
     text = KINDS.get(step.kind, "")
     if step.kind in _EVENTS:
         plain = _EVENTS[step.kind]
@@ -57,17 +60,17 @@ def kind_of(step: Step) -> str:
 
 
 def kind_words(kind: str) -> str:
-    """Return a kind of steps in the words of the diagram's own menus; of events whatever they wait for or throw."""
-    found = {**KINDS, **{event: plain.capitalize() for event, plain in _EVENTS.items()}}
-    return str(_(found[ElementKind(kind)]))
+    """Return the editor's label for an element kind. For an event, the label omits the trigger."""
+    labels = {**KINDS, **{event: plain.capitalize() for event, plain in _EVENTS.items()}}
+    return str(_(labels[ElementKind(kind)]))
 
 
 def names_of(steps: Sequence[Step]) -> dict[str, str]:
-    """Return what people call each step and each way between them, by id."""
-    ahead: dict[str, list[str]] = {}
+    """Return the display name of each step and each path, by ID."""
+    predecessors: dict[str, list[str]] = {}
     for step in steps:
-        for way in step.ways:
-            ahead.setdefault(way.target, []).append(step.id)
+        for path in step.ways:
+            predecessors.setdefault(path.target, []).append(step.id)
     names = placed_names(
         {
             step.id: Placed(
@@ -75,18 +78,18 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
                 kind=kind_of(step),
                 host=step.attached_to,
                 scope=step.scope,
-                before=ahead.get(step.id, ()),
-                after=[way.target for way in step.ways],
+                before=predecessors.get(step.id, ()),
+                after=[path.target for path in step.ways],
             )
             for step in steps
         }
     )
-    ways = {
-        way.id: _way(translated(way.name), names[step.id], names.get(way.target, way.target))
+    path_names = {
+        path.id: _way(translated(path.name), names[step.id], names.get(path.target, path.target))
         for step in steps
-        for way in step.ways
+        for path in step.ways
     }
-    return ways | names
+    return path_names | names
 
 
 def _way(name: str, source: str, target: str) -> str:

@@ -1,4 +1,4 @@
-"""The steps of a draft in words: what each is, where it leads, and what the check says of it."""
+"""Describes a draft's steps for the list editor: their settings, outgoing paths and findings."""
 
 from __future__ import annotations
 
@@ -31,16 +31,19 @@ _FACTS: Final = {
 }
 _MOST_FIELDS: Final = 3
 WAITING: Final = {"condition": "Continue when", "until": "Complete when", "again": "Repeat while"}
-"""Conditions that a step itself has, by the name of the setting."""
+"""The labels of the conditions that a step itself can have, by setting name."""
 CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
-"""Kinds of steps whose ways are taken on conditions."""
+"""The kinds of step whose outgoing paths have conditions."""
 TAKES_TIME: Final = frozenset(KINDS) - {
-    ElementKind.EXCLUSIVE_GATEWAY, ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY,
-    ElementKind.COMPLEX_GATEWAY, ElementKind.EVENT_BASED_GATEWAY,
-}  # fmt: skip
-"""Kinds of steps during which something else can happen."""
+    ElementKind.EXCLUSIVE_GATEWAY,
+    ElementKind.PARALLEL_GATEWAY,
+    ElementKind.INCLUSIVE_GATEWAY,
+    ElementKind.COMPLEX_GATEWAY,
+    ElementKind.EVENT_BASED_GATEWAY,
+}
+"""The kinds of step during which an event can occur."""
 BEFORE: Final = "before:"
-"""What stands before the id of a step where something is put before it."""
+"""The prefix of a step's ID that means "insert before this step"."""
 _JOINING: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 _BRANCHING: Final = CHOOSING | {
     ElementKind.PARALLEL_GATEWAY,
@@ -51,7 +54,7 @@ _BRANCHING: Final = CHOOSING | {
 
 @dataclass(frozen=True, slots=True)
 class WayLine:
-    """A way on from a step, in words."""
+    """An outgoing path with the name of its target and a description of its condition."""
 
     way: Way
     target: str
@@ -67,6 +70,7 @@ class StepLine:
     name: str
     kind: str
     inside: str  # the sub-process that it is in
+    # The step to which a boundary event is attached.
     hangs_at: str
     facts: Sequence[tuple[str, str]]
     ways: Sequence[WayLine]
@@ -76,12 +80,12 @@ class StepLine:
 def step_lines(
     steps: Sequence[Step], problems: Sequence[ToldProblem], choices: Choices, known: KnownValues
 ) -> list[StepLine]:
-    """Return every step with its number; a finding at a way stands at the step from which it leads."""
+    """Return a numbered row for each step. A finding about a path is listed at the path's source."""
     names = {step.id: f"{number}. {name_of(step)}" for number, step in enumerate(steps, start=1)}
-    owners = {way.id: step.id for step in steps for way in step.ways}
-    found: dict[str, list[ToldProblem]] = {}
+    owners = {path.id: step.id for step in steps for path in step.ways}
+    problems_by_step: dict[str, list[ToldProblem]] = {}
     for problem in problems:
-        found.setdefault(owners.get(problem.element_id, problem.element_id), []).append(problem)
+        problems_by_step.setdefault(owners.get(problem.element_id, problem.element_id), []).append(problem)
     return [
         StepLine(
             number=number,
@@ -96,67 +100,69 @@ def step_lines(
                 if name in _FACTS
             ]
             + [
-                (_(words), condition_words(step.settings[name], known.at(step.id)))
-                for name, words in WAITING.items()
+                (_(label), condition_words(step.settings[name], known.at(step.id)))
+                for name, label in WAITING.items()
                 if step.settings.get(name)
             ],
-            ways=[WayLine(way, names.get(way.target, way.target), _when(way, step, known)) for way in step.ways],
-            problems=found.get(step.id, ()),
+            ways=[WayLine(path, names.get(path.target, path.target), _when(path, step, known)) for path in step.ways],
+            problems=problems_by_step.get(step.id, ()),
         )
         for number, step in enumerate(steps, start=1)
     ]
 
 
 def places_after(line: StepLine) -> list[Choice]:
-    """Return where something new can be put behind a step: on each of its ways, or on one of its own."""
-    found: list[Choice] = [{"value": way.way.id, "label": _("before “%(step)s”", step=way.target)} for way in line.ways]
+    """Return where a step can be inserted after this one: on each outgoing path, or on a new path."""
+    places: list[Choice] = [
+        {"value": path.way.id, "label": _("before “%(step)s”", step=path.target)} for path in line.ways
+    ]
     if is_open(line.step):
-        found.append({"value": line.step.id, "label": _("on a new path")})
-    return found
+        places.append({"value": line.step.id, "label": _("on a new path")})
+    return places
 
 
 def places_before(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
-    """Return the place before a step; there is none where no way leads to it, or where it waits for several."""
-    coming = sum(way.target == line.step.id for one in lines for way in one.step.ways)
-    if not coming or (coming > 1 and line.step.kind in _JOINING):
+    """Return the insertion point before a step. It has none if no path leads to it or it joins several."""
+    incoming_count = sum(path.target == line.step.id for other in lines for path in other.step.ways)
+    if not incoming_count or (incoming_count > 1 and line.step.kind in _JOINING):
         return []
     return [{"value": BEFORE + line.step.id, "label": _("before this step, on all incoming paths except loops")}]
 
 
 def places_for(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
-    """Return where a step can be moved: on the ways between two others, or behind one from which a way may begin."""
-    found: list[Choice] = []
-    for one in lines:
-        if one is line or one.step.scope != line.step.scope or one.step.attached_to == line.step.id:
+    """Return where a step can be moved: onto a path between two other steps, or onto a new path."""
+    places: list[Choice] = []
+    for other in lines:
+        if other is line or other.step.scope != line.step.scope or other.step.attached_to == line.step.id:
             continue
-        name = f"{one.number}. {one.name}"
-        for way in one.ways:
-            if way.way.target != line.step.id and line.step.kind is not ElementKind.END_EVENT:
-                label = _("between “%(before)s” and “%(after)s”", before=name, after=way.target)
-                found.append({"value": way.way.id, "label": label})
-        if is_open(one.step):
-            found.append({"value": one.step.id, "label": _("after “%(step)s”, on a new path", step=name)})
-    return found
+        name = f"{other.number}. {other.name}"
+        for path in other.ways:
+            if path.way.target != line.step.id and line.step.kind is not ElementKind.END_EVENT:
+                label = _("between “%(before)s” and “%(after)s”", before=name, after=path.target)
+                places.append({"value": path.way.id, "label": label})
+        if is_open(other.step):
+            places.append({"value": other.step.id, "label": _("after “%(step)s”, on a new path", step=name)})
+    return places
 
 
 def is_open(step: Step) -> bool:
-    """Tell whether a new way may begin at a step: where there is none yet, or where ways part."""
+    """Return whether a new path may start at a step, which must have none yet or be a gateway."""
     return step.kind is not ElementKind.END_EVENT and (not step.ways or step.kind in _BRANCHING)
 
 
-def _fact(name: str, value: str, choices: Choices, known: KnownValues) -> str:
-    if name == "form" and (asked := known.filled_in(value)):
-        more = len(asked) - _MOST_FIELDS
-        rest = ngettext("and %(num)d more field", "and %(num)d more fields", more) if more > 0 else ""
-        return f"{', '.join(asked[:_MOST_FIELDS])} {rest}".strip()
-    if name == "role" and (chosen := read_by_result(value)) is not None:
-        return by_result_words(chosen, known.everywhere())
-    lists: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages", "law": "laws"}
-    labels = {choice["value"]: choice["label"] for choice in choices.get(lists.get(name, ""), ())}
+def _fact(name: str, value: str, choices: Choices, known_values: KnownValues) -> str:
+    if name == "form" and (field_labels := known_values.filled_in(value)):
+        remaining = len(field_labels) - _MOST_FIELDS
+        suffix = ngettext("and %(num)d more field", "and %(num)d more fields", remaining) if remaining > 0 else ""
+        return f"{', '.join(field_labels[:_MOST_FIELDS])} {suffix}".strip()
+    if name == "role" and (assignment := read_by_result(value)) is not None:
+        return by_result_words(assignment, known_values.everywhere())
+    pickers: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages", "law": "laws"}
+    labels = {choice["value"]: choice["label"] for choice in choices.get(pickers.get(name, ""), ())}
     return labels.get(value) or value_words(value)
 
 
-def _when(way: Way, step: Step, known: KnownValues) -> str:
-    if way.otherwise:
+def _when(path: Way, step: Step, known_values: KnownValues) -> str:
+    if path.otherwise:
         return str(_("When no other condition is met"))
-    return condition_words(way.condition, known.at(step.id)) if way.condition else ""
+    return condition_words(path.condition, known_values.at(step.id)) if path.condition else ""

@@ -1,4 +1,4 @@
-"""What the diagram of a version says, in the words of its own steps, forms and decisions."""
+"""Describes the settings in a version's diagram with the names of its steps, forms and decisions."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ _LONGEST: Final = 200
 
 
 class VersionWords:
-    """The names and values of one version as people say them."""
+    """Describes the elements and settings of one process version for readers."""
 
     def __init__(self, read: Reading, bundle: Bundle) -> None:
         files = {name: file.content for name, file in bundle.files.items()}
@@ -82,48 +82,50 @@ class VersionWords:
         self._names = names_in(files)
 
     def name(self, element_id: str) -> str:
-        """Return what people call a step, a way or the process."""
+        """Return the display name of a step, a path or the process."""
         return self._names.get(element_id, element_id)
 
     def target(self, flow_id: str | None) -> str:
-        """Return the step to which a way leads; empty where there is no such way."""
+        """Return the ID of a path's target step, or an empty string if the path does not exist."""
         flow = self._process.flows.get(flow_id or "")
         return flow.target if flow is not None else ""
 
     def form(self, form_id: str) -> str:
-        """Return what people call a form: by the name that somebody gave it, else by the steps that ask with it."""
+        """Return a form's name or, if it has only a technical ID, the names of the steps that use it."""
         elements = self._process.elements.values()
-        users = [one.id for one in elements if one.user_task is not None and one.user_task.form_id == form_id]
-        return form_title(form_id, map(self.name, users))
+        step_ids = [
+            element.id for element in elements if element.user_task is not None and element.user_task.form_id == form_id
+        ]
+        return form_title(form_id, map(self.name, step_ids))
 
     def answers(self, element_id: str) -> dict[str, str]:
-        """Return what the form of a step asks for: the labels by the names of the answers."""
+        """Return the labels of the fields in a step's form, by variable name."""
         element = self._process.elements.get(element_id)
         form_id = element.user_task.form_id if element is not None and element.user_task is not None else None
         file = form_ids(self._files).get(form_id or "")
         return labels_in(self._files[file]) if file else {}
 
     def near(self, element_id: str, other: VersionWords) -> str:
-        """Return the nearest step before one that another version has, too; empty where there is none."""
+        """Return the nearest step, at or before this one, that the other version also has, or ""."""
         both = self._process.elements.keys() & other._process.elements.keys()
         earlier = steps_before(self._process, element_id) if element_id in self._process.elements else ()
         return next((step for step in earlier if step in both), "")
 
     def task(self, element_id: str) -> str:
-        """Return who does a step and until when; empty where it is nobody's."""
+        """Describe a task's assignees and due date. The result is empty for other kinds of step."""
         element = self._process.elements.get(element_id)
-        asked = element.user_task if element is not None else None
-        if asked is None:
+        user_task = element.user_task if element is not None else None
+        if user_task is None:
             return ""
-        found = {"user_task.candidate_groups": asked.candidate_groups, "user_task.due_date": asked.due_date}
+        settings = {"user_task.candidate_groups": user_task.candidate_groups, "user_task.due_date": user_task.due_date}
         return " · ".join(
             f"{fact_words(fact)}: {self.value(fact, f'={said.text}' if said.is_feel else said.text, element_id)}"
-            for fact, said in found.items()
+            for fact, said in settings.items()
             if said is not None
         )
 
     def over(self, source: str, target: str, other: VersionWords) -> str:
-        """Return the first step on a way that leads to another one only by steps that another version lacks."""
+        """Return the first step of a route from `source` to `target` whose steps the other version lacks."""
         new = self._process.elements.keys() - other._process.elements.keys()
         for first in self._after(source):
             beyond = self._after(first) if first in new else []
@@ -132,7 +134,7 @@ class VersionWords:
         return ""
 
     def ways_of_new_steps(self, other: VersionWords) -> list[Change]:
-        """Return the ways at steps that another version lacks, but for those that only put a step into a way."""
+        """Return the paths to and from new steps, except those that only insert a step into an existing path."""
         old = other._process.elements
         return [
             Change(ChangeKind.ADDED, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
@@ -143,7 +145,7 @@ class VersionWords:
         ]
 
     def _is_led_over(self, flow_id: str, other: VersionWords) -> bool:
-        """Tell whether a way is one of another version, taken as it was, that now leads over new steps."""
+        """Return whether a path is one of the other version's, with the same condition, now through new steps."""
         flow = self._process.flows[flow_id]
         return any(
             self.over(old.source, old.target, other) == flow.target and other._taken(old.id) == self._taken(flow_id)
@@ -152,47 +154,48 @@ class VersionWords:
         )
 
     def _taken(self, flow_id: str) -> tuple[bool, str]:
+        """Return whether a path is the default, and the text of its condition."""
         flow = self._process.flows[flow_id]
         return self._process.elements[
             flow.source
         ].default_flow == flow_id, flow.condition.text if flow.condition else ""
 
     def _goes_on(self, target: str, new: str, other: VersionWords) -> bool:
-        """Tell whether a new step leads to where the way led into which it was put."""
+        """Return whether a new step leads to the original target of the path into which it was inserted."""
         source = self.near(new, other)
         return target in other._after(source) and target not in self._after(source)
 
     def when(self, flow_id: str) -> str:
-        """Return when a way is taken; empty where it always is."""
+        """Describe when a path is taken. The result is empty if it has no condition."""
         flow = self._process.flows[flow_id]
         if self._process.elements[flow.source].default_flow == flow_id:
             return fact_words("default_flow")
         if flow.condition is None:
             return ""
-        said = f"={flow.condition.text}" if flow.condition.is_feel else flow.condition.text
-        return f"{fact_words('condition')}: {self.value('condition', said, flow.source)}"
+        expression = f"={flow.condition.text}" if flow.condition.is_feel else flow.condition.text
+        return f"{fact_words('condition')}: {self.value('condition', expression, flow.source)}"
 
     def _after(self, step: str) -> list[str]:
         element = self._process.elements.get(step)
         return [self.target(flow) for flow in element.outgoing] if element is not None else []
 
     def looked_at(self, decision_id: str) -> Known:
-        """Return the values that a decision can look at, by name."""
+        """Return the values that are available to a decision, by name."""
         return {value.name: value for value in self._known.before_decision(decision_id)}
 
     def value(self, fact: str, text: str | None, element_id: str) -> str:
-        """Return what a diagram says at a step, or at a way from a step, in words."""
+        """Describe the value of a setting of a step, or of a path that leaves the step."""
         if not text:
             return str(_("nothing"))
         if _CONDITIONS.fullmatch(fact):
             return condition_words(text, self._known.at(element_id))
-        if (chosen := read_by_result(text)) is not None:
-            return by_result_words(chosen, self._known.everywhere())
+        if (assignment := read_by_result(text)) is not None:
+            return by_result_words(assignment, self._known.everywhere())
         named = self._action(text) if fact == f"properties.{ACTION}" else self._named(fact, text)
         return named or value_words(text)
 
     def _named(self, fact: str, text: str) -> str:
-        """Return the name of what a fact refers to; empty where it refers to nothing that has one."""
+        """Return the name of the thing that a setting refers to, or an empty string if there is none."""
         if fact in _NAMED:
             return self.name(text)
         if fact == "kind":
@@ -201,7 +204,7 @@ class VersionWords:
             title = self.form(text)
             return f"“{title}”" if title == text else str(_("that of “%(steps)s”", steps=title))
         if fact == "decision.decision_id":
-            return next((one.name for one in decisions_in(self._files) if one.id == text), "")
+            return next((decision.name for decision in decisions_in(self._files) if decision.id == text), "")
         if fact == "call.process_id":
             called = self._read.deployments.find(process_id=text, limit=1)
             return (translated(called[0].name)) if called else ""
@@ -214,36 +217,40 @@ class VersionWords:
 
 
 def fact_words(path: str) -> str:
-    """Return what a fact of a diagram is about."""
-    found = next((words for pattern, words in _FACTS if re.fullmatch(pattern, path)), None)
-    return str(found) if found is not None else _("the setting “%(name)s”", name=path)
+    """Return the label of a diagram setting, given its attribute path."""
+    label = next((text for pattern, text in _FACTS if re.fullmatch(pattern, path)), None)
+    return str(label) if label is not None else _("the setting “%(name)s”", name=path)
 
 
 def value_words(text: str) -> str:
-    """Return a value of a diagram as people say it; an expression is called one, the rest stays as it is written."""
-    if found := _wait(text) or _due(read_due(text)) or _who(text):
-        return found
-    known: Mapping[str, LazyString] = {**WORK, **PROCESS_MESSAGES, **KEYS, "True": _l("yes")}
-    if text in known:
-        return str(known[text])
+    """Describe a setting's value. An unrecognised expression is quoted, and other text is only shortened."""
+    if description := _wait(text) or _due(read_due(text)) or _who(text):
+        return description
+    labels: Mapping[str, LazyString] = {**WORK, **PROCESS_MESSAGES, **KEYS, "True": _l("yes")}
+    if text in labels:
+        return str(labels[text])
     short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
     return quoted_expression(short) if text.startswith("=") else short
 
 
 def by_result_words(chosen: ByResult, known: Iterable[KnownValue]) -> str:
-    """Return who does a step by which answer, in words."""
-    value = next((one for one in known if one.name == chosen.value), KnownValue(chosen.value, chosen.value))
+    """Describe which role gets a task for each answer."""
+    value = next(
+        (candidate for candidate in known if candidate.name == chosen.value), KnownValue(chosen.value, chosen.value)
+    )
     answers, nobody = answers_of(value), _("nothing")
-    pairs = [(answers.get(answer, answer).strip(), _who(who) or nobody) for answer, who in chosen.cases.items()]
-    cases = [f"{answer} → {who}" for answer, who in pairs if answer != who]
-    if named := [answer for answer, who in pairs if answer == who]:
-        cases.insert(0, _("whom it names: %(roles)s", roles=", ".join(named)))
+    pairs = [
+        (answers.get(answer, answer).strip(), _who(assignee) or nobody) for answer, assignee in chosen.cases.items()
+    ]
+    cases = [f"{answer} → {assignee}" for answer, assignee in pairs if answer != assignee]
+    if role_answers := [answer for answer, assignee in pairs if answer == assignee]:
+        cases.insert(0, _("whom it names: %(roles)s", roles=", ".join(role_answers)))
     cases.append(f"{_('For any other answer, or none')} → {_who(chosen.otherwise) or nobody}")
     return f"{_('From a result: %(value)s', value=value.label)} ({'; '.join(cases)})"
 
 
 def _wait(text: str) -> str:
-    """Return what a timer waits for in words; empty where the text is no number of days."""
+    """Describe a timer's period, or return an empty string if the text is not a number of days."""
     wait = read_wait(text)
     if wait is None:
         return ""
@@ -253,13 +260,15 @@ def _wait(text: str) -> str:
 
 
 def _due(due: Due) -> str:
-    """Return a due date in words; empty where it is none that can be chosen."""
+    """Describe a due date, or return an empty string if it is not of a kind that the editor offers."""
     if due.kind == CYCLE:
-        named = read_cycle_date(f"{CYCLE_DUE}{due.value}:{due.distance}" if due.distance else f"{CYCLE_DUE}{due.value}")
-        if named is None:
+        cycle_date = read_cycle_date(
+            f"{CYCLE_DUE}{due.value}:{due.distance}" if due.distance else f"{CYCLE_DUE}{due.value}"
+        )
+        if cycle_date is None:
             return ""
-        words = cycle_date_words(named)
-        return words if due.distance else str(_("the cycle's date of “%(step)s”", step=words))
+        description = cycle_date_words(cycle_date)
+        return description if due.distance else str(_("the cycle's date of “%(step)s”", step=description))
     if due.kind in {"", OTHER}:
         return ""
     number = int(due.value)
@@ -273,14 +282,18 @@ def _due(due: Due) -> str:
 
 
 def _who(text: str) -> str:
-    """Return a role in words, with its unit where the diagram names one; empty where the text is none."""
+    """Describe a role, with its unit if the diagram names one. Return "" if the text is not a role."""
     if code := role_at_level(text):
         return str(_("%(role)s (in plans of another level: the secretariat)", role=role_words(code)))
-    group, who = _GROUP.fullmatch(text), read_who(text)
+    group, assignee = _GROUP.fullmatch(text), read_who(text)
     role = find_role(group[1]) if group else None
     if role is None:
         return ""
     name = role_words(role.code)
-    if who and who[1] == OFFICE:
+    if assignee and assignee[1] == OFFICE:
         return f"{name} ({_('Office that owns the case')})"
-    return f"{name} ({unit_words(who[1])})" if who and who[1] and role.level is not UnitKind.NATION else name
+    return (
+        f"{name} ({unit_words(assignee[1])})"
+        if assignee and assignee[1] and role.level is not UnitKind.NATION
+        else name
+    )

@@ -42,11 +42,13 @@ def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mappi
     received = when_they_came(read.session, list(tasks.values()))
     count_days = directory().day_counter(read.session, read.now)
     rows = []
-    for case, run in zip(cases, run_lines(read, [case.instance for case in cases]), strict=True):
+    for case, instance_row in zip(cases, run_lines(read, [case.instance for case in cases]), strict=True):
         task = tasks.get(case.task_id or "")
         if task is None:
-            rows.append(CaseRow(run, step_names.get(case.element_id or "", ""), case.incident))
+            rows.append(CaseRow(instance_row, step_names.get(case.element_id or "", ""), case.incident))
             continue
         days = count_days(late_from(task.due_at, received[task.id]), unit_of(task.candidate_groups))
-        rows.append(CaseRow(run, translated(task.name), None, holders[task.id], task.due_at, days, received[task.id]))
+        rows.append(
+            CaseRow(instance_row, translated(task.name), None, holders[task.id], task.due_at, days, received[task.id])
+        )
     return rows

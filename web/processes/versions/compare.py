@@ -1,4 +1,4 @@
-"""Any two versions of a process side by side."""
+"""The page that compares two versions of a process side by side."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ VERSIONS_TO_CHOOSE: Final = 100
 @blueprint.get("/processes/<int:definition_id>/compare")
 @oversees
 def compare(definition_id: int) -> str:
-    """Show what a version does otherwise than another; unless one is chosen, than the version before it."""
+    """Show how a version differs from another, which by default is the version before it."""
     with reading() as read:
         definition = read.deployments.get(definition_id)
         after = _chosen(read, "after", definition) or definition
@@ -36,11 +36,11 @@ def compare(definition_id: int) -> str:
 
 
 def _chosen(read: Reading, side: str, definition: ProcessDefinition) -> ProcessDefinition | None:
-    """Return the version of this process that somebody chose for a side, None where nobody did."""
-    chosen = request.args.get(side, type=int)
-    if chosen is None:
+    """Return the version that the user chose for one side of the comparison, or None."""
+    version_id = request.args.get(side, type=int)
+    if version_id is None:
         return None
-    found = read.deployments.get(chosen)
-    if found.key != definition.key:
+    version = read.deployments.get(version_id)
+    if version.key != definition.key:
         abort(404)
-    return found
+    return version

@@ -1,4 +1,4 @@
-"""A new version by upload: every problem at once in words; what passes waits for a second administrator."""
+"""Uploads a new version. All problems are reported together, and valid files await a second administrator."""
 
 from __future__ import annotations
 
@@ -42,9 +42,9 @@ def deploy() -> str:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def deploy_submit() -> tuple[str, int] | Response:
-    """Propose the files once, however often they are sent, or tell everything that keeps them from being deployed."""
-    seen = request.form.get("seen", type=int)
-    upload = read_upload(request.files.getlist("files"), seen=seen or 0, config=composition().engine.config)
+    """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
+    seen_version_id = request.form.get("seen", type=int)
+    upload = read_upload(request.files.getlist("files"), seen=seen_version_id or 0, config=composition().engine.config)
     with reading() as read:
         problems = [] if upload.errors else read.deployments.check_proposed(upload.files)
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in problems)
@@ -53,14 +53,18 @@ def deploy_submit() -> tuple[str, int] | Response:
         if upload.errors or form.errors:
             is_refused = any(problem.severity is Severity.ERROR for problem in problems)
             return _page(read, upload, form, told_all(problems, upload.files) if is_refused else ()), 422
-    said = said_in(form)
-    key = key_of("upload", current_user.person_id, seen, said, upload.hashes) if seen is not None else None
+    proposal_fields = said_in(form)
+    key = (
+        key_of("upload", current_user.person_id, seen_version_id, proposal_fields, upload.hashes)
+        if seen_version_id is not None
+        else None
+    )
 
     def submit(uow: UnitOfWork) -> Draft:
-        made = uow.proposals.submit(upload.files, **said, idempotency_key=key)
+        proposal = uow.proposals.submit(upload.files, **proposal_fields, idempotency_key=key)
         if not uow.replayed:
-            take_over_scenarios(uow, made)  # the second person sees whether it still comes through them
-        return made
+            take_over_scenarios(uow, proposal)  # The approver sees whether the scenarios still pass.
+        return proposal
 
     try:
         draft = hand_in(submit)
@@ -68,8 +72,8 @@ def deploy_submit() -> tuple[str, int] | Response:
         with reading() as read:
             return _page(read, upload, form, told_all(rejected.problems, upload.files)), 422
     with reading() as read:
-        for other, by in _meanwhile(read, draft, upload):
-            facts = {"name": translated(other.name) or other.key, "version": other.version, "by": by}
+        for other, author in _meanwhile(read, draft, upload):
+            facts = {"name": translated(other.name) or other.key, "version": other.version, "by": author}
             flash(
                 _("While you were working, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
                 "due",
@@ -78,33 +82,33 @@ def deploy_submit() -> tuple[str, int] | Response:
 
 
 def _page(read: Reading, upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ()) -> str:
-    parts = composition()
+    services = composition()
     return render_template(
         "processes/deploy.html",
         upload=upload,
         form=form,
         problems=problems,
-        config=parts.engine.config,
-        limit=parts.settings.upload_limit,
+        config=services.engine.config,
+        limit=services.settings.upload_limit,
         second=second_people(read),
-        alone=parts.settings.single_administrator,
+        alone=services.settings.single_administrator,
     )
 
 
 def _meanwhile(read: Reading, draft: Draft, upload: Upload) -> list[tuple[ProcessDefinition, str]]:
     """Return the versions of the same processes that others deployed since the page was opened."""
     others = [
-        found
+        version
         for bundle in read.drafts.bundles(draft.id)
-        for found in read.deployments.find(process_id=bundle.process.id, limit=_OTHERS_TOLD)
-        if found.id > upload.seen
-        and found.deployment_id != draft.deployment_id
-        and found.author != current_user.person_id
+        for version in read.deployments.find(process_id=bundle.process.id, limit=_OTHERS_TOLD)
+        if version.id > upload.seen
+        and version.deployment_id != draft.deployment_id
+        and version.author != current_user.person_id
     ]
     names = directory().names_of(read.session, {other.author for other in others})
     return [(other, author_of(other, names)) for other in others]
 
 
 def _newest(read: Reading) -> int:
-    found = read.deployments.find(limit=1)
-    return found[0].id if found else 0
+    versions = read.deployments.find(limit=1)
+    return versions[0].id if versions else 0

@@ -1,4 +1,4 @@
-"""The files of a version: its diagram to be looked at, one file as it was deployed, and all in one archive."""
+"""Downloads of a version: its diagram for display, single files as deployed, and an archive of all."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from web.processes.drafts.archives import packed
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
 @oversees
 def diagram(definition_id: int) -> Response:
-    """Answer the diagram of a version to be looked at: laid out, where its file brings no layout."""
+    """Send a version's diagram for display, with an automatic layout if its file has none."""
     with reading() as read:
         drawing = diagram_for_reader(read.deployments.drawing(definition_id))
         return answer_file(drawing, read.deployments.get(definition_id).file)
@@ -24,7 +24,7 @@ def diagram(definition_id: int) -> Response:
 @blueprint.get("/processes/<int:definition_id>/files/<path:name>")
 @oversees
 def file(definition_id: int, name: str) -> Response:
-    """Answer a file of a version's bundle, as it was deployed."""
+    """Send a file of a version's bundle, as it was deployed."""
     with reading() as read:
         return answer_file(read.deployments.resource(definition_id, name), name)
 
@@ -32,7 +32,7 @@ def file(definition_id: int, name: str) -> Response:
 @blueprint.get("/processes/<int:definition_id>/version.zip")
 @oversees
 def archive(definition_id: int) -> Response:
-    """Answer all that a version is made of: diagram, forms, decisions and texts."""
+    """Send a ZIP archive of a version's diagram, forms, decisions and texts."""
     with reading() as read:
         definition = read.deployments.get(definition_id)
         files = read.deployments.files(definition_id)
@@ -40,6 +40,6 @@ def archive(definition_id: int) -> Response:
 
 
 def answer_file(content: bytes, name: str) -> Response:
-    """Answer a file of a process to be kept or drawn, never to be shown as a page."""
+    """Send a process file as a download, so that the browser never shows it as a page."""
     kind = "application/xml" if name.endswith((".bpmn", ".dmn", ".xml")) else "application/octet-stream"
     return download(content, name.rpartition("/")[2], kind)

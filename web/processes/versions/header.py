@@ -15,7 +15,7 @@ _VERSIONS_IN_MENU: Final = 20
 
 @dataclass(frozen=True, slots=True)
 class Header:
-    """A version among the newest versions of its process."""
+    """The version shown, with the newest versions of its process for the menu."""
 
     definition: ProcessDefinition
     versions: Sequence[ProcessDefinition]  # newest first

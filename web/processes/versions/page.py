@@ -35,12 +35,12 @@ COMING = (DraftState.PROPOSED, DraftState.APPROVED)
 
 @dataclass(frozen=True, slots=True)
 class VersionLine:
-    """One version with its author and who approved it by name, and its runs counted."""
+    """A version with the names of its author and approver, and its instance counts."""
 
     definition: ProcessDefinition
     author: str
-    approved_by: str  # empty where it came by command
-    draft_id: int | None  # that it came of
+    approved_by: str  # Empty if the version was deployed from the command line.
+    draft_id: int | None  # The draft from which the version was made.
     running: int
     paused: int
     ended: int
@@ -48,13 +48,13 @@ class VersionLine:
 
     @property
     def under_way(self) -> int:
-        """How many runs go on or will go on."""
+        """The number of running or paused instances."""
         return self.running + self.paused
 
 
 @dataclass(frozen=True, slots=True)
 class FormLine:
-    """A form of the bundle: the steps that use it, and what it asks."""
+    """A form of the bundle, with the steps that use it and the labels of its fields."""
 
     form_id: str
     steps: Sequence[str]
@@ -67,7 +67,7 @@ class VersionPage:
 
     line: VersionLine
     newest: ProcessDefinition
-    back: ProcessDefinition | None  # what can be put in force again: this version, or the one before the newest
+    back: ProcessDefinition | None  # The version that can be restored: this one, or the one before the newest.
     forms: Sequence[FormLine]
     decisions: Sequence[WrittenDecision]
     files: Sequence[str]
@@ -76,9 +76,9 @@ class VersionPage:
     runs_page: CursorPage
     versions: Sequence[VersionLine]
     versions_page: CursorPage
-    has_moved: bool  # plans, to another version
-    scenarios: Sequence[str]  # trials that it came through before it was in force
-    coming: Sequence[Draft]  # changes of the process that are proposed, or approved for a later day
+    has_moved: bool  # Plans have been migrated from this version to another.
+    scenarios: Sequence[str]  # The scenarios that the version passed before it came into force.
+    coming: Sequence[Draft]  # Changes that are proposed, or approved for a later day.
 
 
 def show_history(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
@@ -90,14 +90,14 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
         runs_after=request.args.get("after"),
         versions_after=int_cursor("versions_after"),
     )
-    second = second_people(read) if page.back else None
+    approvers = second_people(read) if page.back else None
     return render_template(
         "processes/history.html",
         page=page,
         now=read.now,
         problem=problem,
         reason=reason,
-        second=second,
+        second=approvers,
         header=read_header(read, page.line.definition),
     )
 
@@ -105,13 +105,17 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
 def version_lines(
     read: Reading, definitions: Sequence[ProcessDefinition], counts: Mapping[int, Mapping[str, int]] | None = None
 ) -> list[VersionLine]:
-    """Return versions with their people and counts; `counts` is what `count_by_version` says, where it is at hand."""
+    """Return a row for each version. Pass the result of `count_by_version` as `counts` if it is loaded."""
     approvals = read.drafts.approvals({definition.deployment_id for definition in definitions})
-    people = {definition.author for definition in definitions} | {found.approved_by for found in approvals.values()}
+    people = {definition.author for definition in definitions} | {
+        approval.approved_by for approval in approvals.values()
+    }
     names = directory().names_of(read.session, people)
     if counts is None:
         keys = {definition.key for definition in definitions}
-        counts = {found: count for key in keys for found, count in read.instances.count_by_version(key).items()}
+        counts = {
+            version_id: count for key in keys for version_id, count in read.instances.count_by_version(key).items()
+        }
     return [
         _line(definition, names, approvals.get(definition.deployment_id), counts.get(definition.id, {}))
         for definition in definitions
@@ -119,7 +123,7 @@ def version_lines(
 
 
 def author_of(definition: ProcessDefinition, names: Mapping[str, str]) -> str:
-    """Return who deployed a version, in words."""
+    """Return the name of the person who deployed a version."""
     if definition.author == SYSTEM.id:
         return str(_("an operator (command line)"))
     return names.get(definition.author, definition.author)
@@ -151,24 +155,24 @@ def _version_page(
     newest = read.deployments.latest(definition.key)
     bundle = read.deployments.bundle(definition.id)
     process, contents = bundle.process, {name: file.content for name, file in bundle.files.items()}
-    runs = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
+    instances = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
     versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_OF_PAGE + 1, after=versions_after)
-    runs, runs_page = cursor_page("after", runs, RUNS_OF_PAGE, lambda run: run.id)
+    instances, instances_page = cursor_page("after", instances, RUNS_OF_PAGE, lambda instance: instance.id)
     versions, versions_page = cursor_page("versions_after", versions, VERSIONS_OF_PAGE, lambda version: version.id)
-    line = version_lines(read, [definition])[0]
+    row = version_lines(read, [definition])[0]
     return VersionPage(
-        line=line,
+        line=row,
         newest=newest,
         back=_way_back(read, definition, newest),
         forms=list(_form_lines(read, definition, process)),
         decisions=told_decisions([process], contents),
         files=list(contents),
         warnings=told_all(read.deployments.warnings(definition.id), contents),
-        runs=run_lines(read, runs),
-        runs_page=runs_page,
+        runs=run_lines(read, instances),
+        runs_page=instances_page,
         versions=version_lines(read, versions),
         versions_page=versions_page,
-        scenarios=[one.name for one in scenarios_of(read.session, line.draft_id)] if line.draft_id else (),
+        scenarios=[scenario.name for scenario in scenarios_of(read.session, row.draft_id)] if row.draft_id else (),
         has_moved=bool(read.migration_batches.find(definition.id, limit=1)),
         coming=read.drafts.find(states=COMING, process_id=definition.key),
     )
@@ -182,12 +186,12 @@ def _way_back(read: Reading, definition: ProcessDefinition, newest: ProcessDefin
 
 
 def _form_lines(read: Reading, definition: ProcessDefinition, process: Process) -> Iterable[FormLine]:
-    used: dict[str, list[str]] = {}
+    steps_by_form: dict[str, list[str]] = {}
     for element in process.elements.values():
         if element.user_task is not None and element.user_task.form_id:
-            used.setdefault(element.user_task.form_id, []).append(translated(element.name) or element.id)
-    for form_id in sorted(used):
-        yield FormLine(form_id, used[form_id], form_fields(read.deployments.form(definition.id, form_id)))
+            steps_by_form.setdefault(element.user_task.form_id, []).append(translated(element.name) or element.id)
+    for form_id in sorted(steps_by_form):
+        yield FormLine(form_id, steps_by_form[form_id], form_fields(read.deployments.form(definition.id, form_id)))
 
 
 def _state(text: str) -> InstanceState | None:

@@ -1,4 +1,4 @@
-"""The way back: an earlier version is proposed to be in force again, as it was."""
+"""The pages that propose restoring an earlier version unchanged."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ LONGEST_REASON = 1_000
 @blueprint.get("/processes/<int:definition_id>/put-back")
 @requires_role(ADMINISTRATOR)
 def undone(definition_id: int) -> str:
-    """Tell what going back to a version undoes, down to the scenarios that it sets aside; nothing is changed."""
+    """Preview what restoring a version would undo, including the scenarios that would no longer apply."""
     with reading() as read:
         definition = read.deployments.get(definition_id)
         newest = read.deployments.latest(definition.key)
@@ -38,7 +38,7 @@ def undone(definition_id: int) -> str:
         problems = told_all(read.deployments.check_proposed(files, goes_back=True), files)
         try:
             scenarios = undone_lines(read, definition_id)
-        except DeploymentRejected:  # which the button says, too
+        except DeploymentRejected:  # Submitting the form reports this error.
             scenarios = []
         return render_template(
             "processes/put_back.html",
@@ -55,17 +55,17 @@ def undone(definition_id: int) -> str:
 @blueprint.post("/processes/<int:definition_id>/put-back")
 @requires_role(ADMINISTRATOR)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
-    """Propose to put a version in force again; the same form sent twice counts once."""
+    """Propose restoring a version. A repeated submission counts once."""
     reason, seen = request.form.get("reason", "").strip(), request.form.get("seen", "")
     key = key_of("put back", current_user.person_id, definition_id, seen, reason)
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
         title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
-        made = uow.proposals.roll_back(definition_id, title=title, note=reason, idempotency_key=key)
+        proposal = uow.proposals.roll_back(definition_id, title=title, note=reason, idempotency_key=key)
         if not uow.replayed:
-            take_over_scenarios(uow, made, back_to=version.deployment_id)
-        return made
+            take_over_scenarios(uow, proposal, back_to=version.deployment_id)
+        return proposal
 
     if not reason:
         return _refused(definition_id, _("Write in one sentence what changes and why."))

@@ -1,4 +1,4 @@
-"""What the page of a process shows: its stages, one stage's diagram, and the cases in it."""
+"""Builds the page of a process: its stages, one stage's diagram, and the cases in that stage."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class Diagram:
 
 
 class StagePage:
-    """The page for a query.
+    """The page of a process version, as selected by the URL's query parameters.
 
     `stage` selects the stage, and `call` the call activity whose diagram is shown. The list has the stage's cases,
     unless `step` narrows it to a step of the diagram shown or `cases=all` widens it. `only` is one of `FILTERS`.
@@ -85,12 +85,12 @@ class StagePage:
         self._list_cases(read)
 
     def sole_call(self, stage: LabelledStage) -> str:
-        """Return the call activity as which a stage opens, if it has one and its process is deployed."""
+        """Return the call activity whose diagram represents a stage, if it has one whose process is deployed."""
         call = sole_call(self.own.process, stage.stage) or ""
         return call if call in self.called else ""
 
     def url(self, endpoint: str = "processes.version", **changes: Any) -> str:
-        """Return the address of this page with some parameters changed."""
+        """Return the URL of this page with some parameters changed."""
         query: dict[str, Any] = {
             "stage": self.stage.code,
             "call": None if self.call == self.sole_call(self.stage) else self.call,
@@ -112,7 +112,7 @@ class StagePage:
 
     @property
     def fingerprint(self) -> str:
-        """Changes whenever a count or a listed case does."""
+        """A hash that changes whenever a count or a listed case changes."""
         rows = [(row.run.instance.id, row.run.instance.state, row.step, row.holder, row.due_at) for row in self.rows]
         state = (self.total, sorted(self.counts.items()), sorted(self.step_counts.items()), rows)
         return hashlib.sha256(repr(state).encode()).hexdigest()[:16]

@@ -74,22 +74,22 @@ class Overview:
 def read_overview(read: Reading, after: int | None) -> Overview:
     """Return the first page, or the office's own processes that follow the version `after`."""
     latest = read.deployments.find(latest_only=True, limit=len(SHIPPED) + OWN_PROCESSES_OF_PAGE + 1, after=after)
-    own = [version for version in latest if version.key not in SHIPPED]
-    own, pagination = cursor_page("after", own, OWN_PROCESSES_OF_PAGE, lambda version: version.id)
-    own.sort(key=lambda version: translated(version.name) or version.key)
+    custom = [version for version in latest if version.key not in SHIPPED]
+    custom, pagination = cursor_page("after", custom, OWN_PROCESSES_OF_PAGE, lambda version: version.id)
+    custom.sort(key=lambda version: translated(version.name) or version.key)
     counts = read.instances.count_by_version()
-    lines = _lines(read, [*(_shipped(read, latest) if after is None else ()), *own], counts)
+    rows = _lines(read, [*(_shipped(read, latest) if after is None else ()), *custom], counts)
     groups = [
-        ProcessGroup(area, _TITLES[area], [lines[key] for key in keys if key in lines])
+        ProcessGroup(area, _TITLES[area], [rows[key] for key in keys if key in rows])
         for area, keys in PROCESSES_BY_AREA.items()
     ]
-    groups.append(ProcessGroup("own", _OWN_TITLE, [lines[version.key] for version in own]))
+    groups.append(ProcessGroup("own", _OWN_TITLE, [rows[version.key] for version in custom]))
     running = sum(count.get(InstanceState.ACTIVE, 0) for count in counts.values())
     return Overview([group for group in groups if group.lines], running, pagination)
 
 
 def _shipped(read: Reading, latest: Iterable[ProcessDefinition]) -> list[ProcessDefinition]:
-    """Return the shipped processes in force. An office with many processes of its own has some beyond `latest`."""
+    """Return the shipped processes in force, loading any that many custom processes pushed out of `latest`."""
     versions = {version.key: [version] for version in latest}
     return [
         version for key in SHIPPED for version in versions.get(key) or read.deployments.find(process_id=key, limit=1)
@@ -107,8 +107,8 @@ def _lines(
     earlier_ids = sorted(in_use - {version.id for version in newest}, reverse=True)
     earlier = version_lines(read, [read.deployments.get(definition_id) for definition_id in earlier_ids], counts)
     return {
-        line.definition.key: ProcessLine(line, [old for old in earlier if old.definition.key == line.definition.key])
-        for line in version_lines(read, newest, counts)
+        row.definition.key: ProcessLine(row, [old for old in earlier if old.definition.key == row.definition.key])
+        for row in version_lines(read, newest, counts)
     }
 
 

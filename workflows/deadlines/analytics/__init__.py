@@ -1,4 +1,4 @@
-"""Where time goes in a process, measured from its history.
+"""Measures from a process's history where its time is spent.
 
 Call `refresh`, then query. See docs/deadlines/analytics.md.
 """

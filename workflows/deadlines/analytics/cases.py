@@ -46,38 +46,38 @@ def step_cases(
     offset: int = 0,
     limit: int = 50,
 ) -> CasePage:
-    """List executions of a step: the open ones from the oldest, then the others from the slowest."""
+    """List a step's executions: first the open ones, oldest first, and then the others, slowest first."""
     scope = Scope(read, selection)
     if not (process_id + element_id).isprintable():
         return CasePage((), 0)
-    wanted = select(StepFact.__table__).where(
+    query = select(StepFact.__table__).where(
         StepFact.process_id == process_id, StepFact.element_id == element_id, _SUBSETS[subset], scope.includes(StepFact)
     )
-    return _step_page(read, scope, wanted, offset, limit)
+    return _step_page(read, scope, query, offset, limit)
 
 
 def escalation_cases(
     read: UnitOfWork, selection: Selection, level: int, *, acted: bool = False, offset: int = 0, limit: int = 50
 ) -> CasePage:
-    """List a task for each time that a level fired, or with `acted` for each time that action followed."""
+    """List the task of each firing of an escalation level. `acted` keeps only those that action followed."""
     scope = Scope(read, selection)
     if abs(level) >= 2**31:
         return CasePage((), 0)
-    wanted = select(StepFact.__table__).where(
+    query = select(StepFact.__table__).where(
         EscalationFact.instance_id == StepFact.instance_id,
         EscalationFact.number == StepFact.number,
         EscalationFact.level == level,
         scope.includes(EscalationFact),
     )
-    return _step_page(read, scope, wanted.where(EscalationFact.acted) if acted else wanted, offset, limit)
+    return _step_page(read, scope, query.where(EscalationFact.acted) if acted else query, offset, limit)
 
 
 def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset: int = 0, limit: int = 50) -> CasePage:
     """List the instances that took a path, or all selected instances, newest first."""
-    wanted = select(CaseFact.__table__).where(Scope(read, selection).own_cases).order_by(CaseFact.instance_id.desc())
+    query = select(CaseFact.__table__).where(Scope(read, selection).own_cases).order_by(CaseFact.instance_id.desc())
     if not key.isprintable():
         return CasePage((), 0)
-    rows, total = _page(read, wanted.where(CaseFact.path_key == key) if key else wanted, offset, limit)
+    rows, total = _page(read, query.where(CaseFact.path_key == key) if key else query, offset, limit)
     days = WorkingDays(read.session)
     cases = (
         CaseRow(
@@ -91,8 +91,8 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
     return CasePage(tuple(cases), total)
 
 
-def _step_page(read: UnitOfWork, scope: Scope, wanted: Select[Any], offset: int, limit: int) -> CasePage:
-    rows, count = _page(read, wanted.order_by(*_SLOWEST_FIRST), offset, limit)
+def _step_page(read: UnitOfWork, scope: Scope, query: Select[Any], offset: int, limit: int) -> CasePage:
+    rows, count = _page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
     days, cases = WorkingDays(read.session), []
     offices = _offices(read, scope.sight, {row.task_id for row, _case in rows} - {None})
     for row, case in rows:
@@ -121,11 +121,15 @@ def _step_page(read: UnitOfWork, scope: Scope, wanted: Select[Any], offset: int,
     return CasePage(tuple(cases), count)
 
 
-def _offices(read: UnitOfWork, sight: Sight, task_ids: set[int]) -> dict[int, str]:
-    """Return the agency of each task that has one. An agency is not told how long another one took."""
+def _offices(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[int, str]:
+    """Return the agency of each task that has one. An agency may not see how long another agency took."""
     tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
     units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}
-    return {key: unit for key, unit in units.items() if area_of(unit) != unit and (sight.upward or unit == sight.seat)}
+    return {
+        key: unit
+        for key, unit in units.items()
+        if area_of(unit) != unit and (visibility.upward or unit == visibility.seat)
+    }
 
 
 def _page(
@@ -135,14 +139,14 @@ def _page(
     session, instance = read.session, INSTANCES.c
     total = session.execute(select(func.count()).select_from(wanted.order_by(None).subquery())).scalar_one()
     rows = session.execute(wanted.offset(max(0, min(offset, total))).limit(max(0, min(limit, _LARGEST_PAGE)))).all()
-    found = session.execute(
+    case_rows = session.execute(
         select(CaseFact.unit, CaseFact.cycle_id, Document.plan_key)
         .add_columns(instance.id, instance.business_key, instance.started_at, instance.ended_at)
         .join_from(CaseFact, INSTANCES, instance.id == CaseFact.instance_id)
         .outerjoin(Document, (Document.cycle_id == CaseFact.cycle_id) & (Document.unit == CaseFact.unit))
         .where(CaseFact.instance_id.in_({row.instance_id for row in rows}))
     )
-    cases = {case.id: case for case in found}
+    cases = {case.id: case for case in case_rows}
     return [(row, cases[row.instance_id]) for row in rows], total
 
 

@@ -1,4 +1,4 @@
-"""What analytics needs to know about diagrams: which elements wait, which repeat, and which flows send work back."""
+"""Analyses diagrams for analytics: which elements wait, which repeat, and which flows send work back."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _ONCE_PER_BUNDLE: Final = ("national-review", "close_intake")
-"""Each turn of this step's loop concerns other plans, which its diagram cannot show."""
+"""A step whose loop is not rework. Each pass concerns different plans, which the diagram cannot show."""
 
 
 class Diagram:
@@ -32,47 +32,51 @@ class Diagram:
             element_id = element.scope
 
     def is_per_item(self, element_id: str) -> bool:
-        """Tell whether an element runs once for each item of a list, or for each occurrence of an event."""
-        return any(one.multi_instance or one.triggered_by_event for one in self.enclosing(element_id))
+        """Return whether an element runs once for each item of a list, or for each occurrence of an event."""
+        return any(element.multi_instance or element.triggered_by_event for element in self.enclosing(element_id))
 
     def is_in_loop(self, element_id: str) -> bool:
-        """Tell whether the diagram can lead back to an element, or to a sub-process around it, to do it again."""
-        return any(one.standard_loop or one.id in self._in_loops for one in self.enclosing(element_id))
+        """Return whether the diagram can loop back to an element, or to a sub-process around it."""
+        return any(element.standard_loop or element.id in self._in_loops for element in self.enclosing(element_id))
 
     @cached_property
     def _in_loops(self) -> frozenset[str]:
         graph = self._with_boundaries
-        found = (key for key, after in graph.items() if key in _reach(graph, after, set()))
-        return frozenset(key for key in found if (self.process.id, key) != _ONCE_PER_BUNDLE)
+        looping = (key for key, after in graph.items() if key in _reach(graph, after, set()))
+        return frozenset(key for key in looping if (self.process.id, key) != _ONCE_PER_BUNDLE)
 
     @cached_property
     def waits(self) -> frozenset[str]:
         """The elements that wait for an event. An event-based gateway waits in place of the events after it."""
         elements = self.process.elements.values()
-        gateways = {one.id for one in elements if one.kind is ElementKind.EVENT_BASED_GATEWAY}
+        gateways = {element.id for element in elements if element.kind is ElementKind.EVENT_BASED_GATEWAY}
         raced = {flow.target for flow in self.process.flows.values() if flow.source in gateways}
         kinds = (ElementKind.RECEIVE_TASK, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.EVENT_BASED_GATEWAY)
-        waiting = (one for one in elements if one.kind in kinds and one.event_kind is not EventKind.LINK)
-        return frozenset(one.id for one in waiting if not one.instantiate) - raced
+        waiting = (
+            element for element in elements if element.kind in kinds and element.event_kind is not EventKind.LINK
+        )
+        return frozenset(element.id for element in waiting if not element.instantiate) - raced
 
     def sends_back(self, step_id: str, flow: SequenceFlow) -> bool:
-        """Tell whether a flow that follows a step gives work to another step, and later leads to this one again."""
+        """Return whether a flow after a step gives work to another step, and later leads to this one again."""
         if flow.id not in self._loop_flows:
             return False
         elements = self.process.elements
-        own = {one.id for one in self.enclosing(step_id)}
-        before_waiting = _reach(self._following, [flow.target], own | self.waits | {flow.source})
-        comes_back = not own.isdisjoint(_reach(self._following, [flow.target], set()))
+        step_and_scopes = {element.id for element in self.enclosing(step_id)}
+        before_waiting = _reach(self._following, [flow.target], step_and_scopes | self.waits | {flow.source})
+        comes_back = not step_and_scopes.isdisjoint(_reach(self._following, [flow.target], set()))
         return comes_back and any(self._has_work(elements[key]) for key in before_waiting)
 
     def corrections(self, flow: SequenceFlow, visited: Iterable[str]) -> set[str]:
         """Return the steps that a returning flow adds before it reaches a visited element or the next choice."""
         elements = self.process.elements
         choices = {
-            key for key, one in elements.items() if len(one.outgoing) > 1 and one.kind is ElementKind.EXCLUSIVE_GATEWAY
+            key
+            for key, element in elements.items()
+            if len(element.outgoing) > 1 and element.kind is ElementKind.EXCLUSIVE_GATEWAY
         }
         added = _reach(self._following, [flow.target], {*visited, *choices}) & self._in_loops
-        return {key for key in elements if any(one.id in added for one in self.enclosing(key))}
+        return {key for key in elements if any(element.id in added for element in self.enclosing(key))}
 
     def _has_work(self, element: Element) -> bool:
         inside = (self.process.elements[key] for key in self.process.children.get(element.id, ()))
@@ -85,17 +89,17 @@ class Diagram:
         targets = {target for after in following.values() for target in after}
         starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
         reached_without = {key: _reach(self._with_boundaries, starts, {key}) for key in following}
-        found = set()
+        loop_flows = set()
         for flow in process.flows.values():
             source = process.elements[flow.source]
             if len(source.outgoing) == 1 or source.kind is ElementKind.PARALLEL_GATEWAY:
                 continue
             dominators = {key for key, reached in reached_without.items() if source.id not in reached}
             if all(following[key] for key in _reach(following, [flow.target], dominators)):
-                found.add(flow.id)
-        # Where every choice leads back, the gateway only selects how the loop continues.
+                loop_flows.add(flow.id)
+        # If every outgoing flow leads back, the gateway only selects how the loop continues.
         return frozenset(
-            key for key in found if not found.issuperset(process.elements[process.flows[key].source].outgoing)
+            key for key in loop_flows if not loop_flows.issuperset(process.elements[process.flows[key].source].outgoing)
         )
 
     @cached_property
@@ -127,8 +131,8 @@ class Diagrams:
     def versions(self, process_id: str) -> dict[int, int]:
         """Return the definition ID of each version of a process, newest first."""
         if process_id not in self._versions:
-            wanted = select(DEFINITIONS.c.version, DEFINITIONS.c.id).where(DEFINITIONS.c.key == process_id)
-            rows = self._read.session.execute(wanted.order_by(DEFINITIONS.c.version.desc()))
+            query = select(DEFINITIONS.c.version, DEFINITIONS.c.id).where(DEFINITIONS.c.key == process_id)
+            rows = self._read.session.execute(query.order_by(DEFINITIONS.c.version.desc()))
             self._versions[process_id] = {row.version: row.id for row in rows}
         return self._versions[process_id]
 
@@ -157,5 +161,5 @@ class Diagrams:
         try:
             root = etree.fromstring(xml, etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False))
         except etree.XMLSyntaxError:  # The engine reads more encodings than lxml does.
-            return {key: one.name for key, one in self.get(process_id, version).process.elements.items()}
-        return {one.get("id", ""): one.get("name") for one in root.iterfind(".//*[@id]")}
+            return {key: element.name for key, element in self.get(process_id, version).process.elements.items()}
+        return {element.get("id", ""): element.get("name") for element in root.iterfind(".//*[@id]")}

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 def escalation_levels(read: UnitOfWork, selection: Selection) -> list[EscalationStats]:
     """Return the levels that have fired for the selected tasks, earliest first."""
     groups = (EscalationFact.level, EscalationFact.acted)
-    wanted = select(*groups, func.count()).where(Scope(read, selection).includes(EscalationFact)).group_by(*groups)
-    counts = Counter({(level, acted): count for level, acted, count in read.session.execute(wanted)})
+    query = select(*groups, func.count()).where(Scope(read, selection).includes(EscalationFact)).group_by(*groups)
+    counts = Counter({(level, acted): count for level, acted, count in read.session.execute(query)})
     return [
         EscalationStats(level, fired=counts[level, True] + counts[level, False], acted=counts[level, True])
         for level in sorted({level for level, _acted in counts})

@@ -67,7 +67,7 @@ class _Event(NamedTuple):
 def event_log(
     read: UnitOfWork, selection: Selection, file_format: str, *, translate: Callable[[str], str] = str
 ) -> Iterator[str]:
-    """Check the selection, and return the log in pieces. Keep the unit of work open while you read them.
+    """Check the selection and return the log in chunks. Keep the unit of work open while reading them.
 
     `translate` turns the name of a step into the name of its activity.
 
@@ -84,15 +84,15 @@ def _traces(
     read: UnitOfWork, scope: Scope, version: int | None, translate: Callable[[str], str]
 ) -> Iterator[list[_Event]]:
     tree = scope.tree.c
-    wanted = (
+    query = (
         select(StepFact.__table__, tree.top_id, tree.unit, tree.region, Cycle.code.label("cycle"))
         .join_from(scope.tree, StepFact, StepFact.instance_id == tree.instance_id)
         .outerjoin(Cycle, Cycle.id == tree.cycle_id)
         .order_by(tree.top_id, StepFact.started_at, StepFact.task_id.nulls_first(), tree.instance_id, StepFact.number)
     )
     if version is not None:
-        wanted = wanted.where(or_(StepFact.version == version, tree.instance_id != tree.top_id))
-    with read.session.connection().execute(wanted.execution_options(yield_per=1_000)) as rows:
+        query = query.where(or_(StepFact.version == version, tree.instance_id != tree.top_id))
+    with read.session.connection().execute(query.execution_options(yield_per=1_000)) as rows:
         for _case, steps in groupby(rows, lambda row: row.top_id):
             events = (
                 event for row in steps for event in _events(row, translate(scope.name(row.process_id, row.element_id)))
@@ -101,6 +101,7 @@ def _traces(
 
 
 def _events(row: Row[Any], name: str) -> Iterator[_Event]:
+    """Yield the events of one step execution, with the transitions of the standard XES lifecycle."""
     started = row.claimed_at if row.kind == StepKind.TASK else row.started_at
     cancelled = "ate_abort" if started else "withdraw"
     moments: dict[str, dt.datetime | None] = {
@@ -109,9 +110,17 @@ def _events(row: Row[Any], name: str) -> Iterator[_Event]:
         cancelled if row.state in (Subset.CANCELLED, Subset.TIMED_OUT) else "complete": row.ended_at,
     }
     step = (
-        f"{row.instance_id}-{row.number}", row.process_id, str(row.version), row.element_id, row.kind, row.cycle or "",
-        row.region, row.unit, str(row.state == Subset.PAPER).lower(), str(row.is_rework).lower(),
-    )  # fmt: skip
+        f"{row.instance_id}-{row.number}",
+        row.process_id,
+        str(row.version),
+        row.element_id,
+        row.kind,
+        row.cycle or "",
+        row.region,
+        row.unit,
+        str(row.state == Subset.PAPER).lower(),
+        str(row.is_rework).lower(),
+    )
     for transition, at in moments.items():
         if at is not None:
             timestamp = at.astimezone(BANGKOK).isoformat(timespec="milliseconds")

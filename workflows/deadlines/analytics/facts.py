@@ -36,7 +36,7 @@ def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> Non
     finder = Owners(session, sources)
     traces = [Trace(source, diagrams) for source in sources]
     owners = [
-        finder.of(source, {area for one in trace.executions if (area := _task_area(one))})
+        finder.of(source, {area for execution in trace.executions if (area := _task_area(execution))})
         for source, trace in zip(sources, traces, strict=True)
     ]
     for table in (CaseFact, StepFact, EscalationFact):
@@ -75,7 +75,12 @@ class _Batch:
         key = hashlib.sha256(signature.encode()).hexdigest()[:24]
         self.paths.setdefault(key, {"key": key, "steps": json.dumps(trace.steps), "flows": json.dumps(flows)})
         moments = [instance.started_at]
-        moments += (at for one in trace.executions for at in (one.started_at, one.ended_at, *one.actions) if at)
+        moments += (
+            moment
+            for execution in trace.executions
+            for moment in (execution.started_at, execution.ended_at, *execution.actions)
+            if moment
+        )
         self.rows[CaseFact].append(
             {
                 **{name: getattr(instance, name) for name in ("parent_id", "process_id", "version", "history_count")},
@@ -125,11 +130,12 @@ class _Batch:
             )
             events = [] if state is Subset.PAPER else fired[step.task_id]
             self.rows[EscalationFact] += (
-                {**key, "event_id": event.id, "level": event.rung, "acted": self._acted(step, area, event, following)}
-                for event, following in zip_longest(events, events[1:])
+                {**key, "event_id": event.id, "level": event.rung, "acted": self._acted(step, area, event, next_event)}
+                for event, next_event in zip_longest(events, events[1:])
             )
 
     def _state(self, step: Execution, instance: Row[Any], owner: Owner) -> Subset:
+        """Return the state to store for a step, which also distinguishes paper records and timeouts."""
         if step.ended_at is None:
             return step.state
         is_task = step.kind is StepKind.TASK and not step.closed_itself
@@ -141,10 +147,11 @@ class _Batch:
         with_caller = instance.id in self._timed_out_calls and step.ended_at == instance.ended_at
         return Subset.TIMED_OUT if (step.timed_out or with_caller) and not is_paper_day else step.state
 
-    def _acted(self, step: Execution, area: str, event: Row[Any], following: Row[Any] | None) -> bool:
+    def _acted(self, step: Execution, area: str, event: Row[Any], next_event: Row[Any] | None) -> bool:
+        """Return whether somebody acted within `ACTION_DAYS` of an escalation and before the next one."""
         completion = [step.ended_at] if step.state is Subset.COMPLETED and step.ended_at else []
         return any(
-            self._days.between(area, event.at, at) <= ACTION_DAYS
-            for at in (*step.actions, *completion)
-            if event.at <= at and (following is None or at < following.at)
+            self._days.between(area, event.at, moment) <= ACTION_DAYS
+            for moment in (*step.actions, *completion)
+            if event.at <= moment and (next_event is None or moment < next_event.at)
         )

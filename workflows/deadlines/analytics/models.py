@@ -66,7 +66,7 @@ class StepFact(Base):
     element_id: Mapped[Txt]
     kind: Mapped[Txt]
     state: Mapped[Txt]
-    area: Mapped[Txt]  # whose holidays apply
+    area: Mapped[Txt]  # The area whose holidays apply.
     task_id: Mapped[int | None] = mapped_column(BIG)
     child_id: Mapped[int | None] = mapped_column(BIG)
     started_at: Mapped[Moment]

@@ -46,20 +46,27 @@ def task_unit(groups: Sequence[str]) -> str:
 
 
 class Owners:
-    """The owners of a batch of instances. Ask for callers before the instances that they called."""
+    """Finds the owners of a batch of instances. Look up callers before the instances that they called."""
 
     def __init__(self, session: Session, sources: Sequence[Source]) -> None:
         instances = [source.instance for source in sources]
-        keys = {one.business_key for one in instances} - {None}
-        callers = CaseFact.instance_id.in_({one.parent_id for one in instances} - {None})
-        known = select(CaseFact.instance_id, CaseFact.unit, CaseFact.region, CaseFact.cycle_id).where(callers)
-        self._known = {row.instance_id: Owner(row.unit, row.region, row.cycle_id) for row in session.execute(known)}
+        keys = {instance.business_key for instance in instances} - {None}
+        callers = CaseFact.instance_id.in_({instance.parent_id for instance in instances} - {None})
+        caller_facts = select(CaseFact.instance_id, CaseFact.unit, CaseFact.region, CaseFact.cycle_id).where(callers)
+        self._known = {
+            row.instance_id: Owner(row.unit, row.region, row.cycle_id) for row in session.execute(caller_facts)
+        }
         cycles = session.execute(select(Cycle.code, Cycle.id).where(Cycle.code.in_(keys)))
         self._cycles = {row.code: Owner(cycle_id=row.id) for row in cycles}
         plans = session.execute(
             select(Document.plan_key, Document.process_instance_id, Document.unit, Document.cycle_id, CycleUnit.region)
             .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
-            .where(or_(Document.plan_key.in_(keys), Document.process_instance_id.in_([one.id for one in instances])))
+            .where(
+                or_(
+                    Document.plan_key.in_(keys),
+                    Document.process_instance_id.in_([instance.id for instance in instances]),
+                )
+            )
         )
         self._plans = {
             key: Owner(row.unit, row.region, row.cycle_id)
@@ -91,16 +98,19 @@ def _named_owner(source: Source, task_areas: Collection[str]) -> Owner:
 
 
 def read_papers(session: Session, owners: Collection[Owner]) -> Papers:
-    """Return what was recorded from paper in the cycles of these owners."""
+    """Return the tasks and days with paper records in the cycles of these owners."""
     cycles = {owner.cycle_id for owner in owners} - {None}
     if not cycles:
         return Papers()
-    plans = select(Document.id).where(Document.cycle_id.in_(cycles), Document.unit.in_({one.unit for one in owners}))
+    plans = select(Document.id).where(
+        Document.cycle_id.in_(cycles), Document.unit.in_({owner.unit for owner in owners})
+    )
     steps = or_(Step.document_id.in_(plans), Step.document_id.is_(None))
     tasks = select(Step.task_id).where(steps, Step.paper_id.is_not(None))
     entered = select(Document.cycle_id, Document.unit, PaperRecord.entered_at).where(
         Document.id == PaperRecord.document_id, Document.id.in_(plans.correlate(None))
     )
     return Papers(
-        set(session.scalars(tasks)), {(cycle, unit, day_of(at)) for cycle, unit, at in session.execute(entered)}
+        set(session.scalars(tasks)),
+        {(cycle, unit, day_of(entered_at)) for cycle, unit, entered_at in session.execute(entered)},
     )

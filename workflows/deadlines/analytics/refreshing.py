@@ -37,7 +37,7 @@ _I: Final = INSTANCES.c
 
 
 def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
-    """Derive what has changed, in one transaction for each batch, and tell whether everything is now up to date.
+    """Derive the changed rows, one transaction per batch, and return whether all are now up to date.
 
     Call it outside any unit of work. If nothing has changed, it only reads.
     """
@@ -70,7 +70,7 @@ class Refresher:
         self._finished: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:
-        """Refresh the tables if it is time to."""
+        """Refresh the tables if a refresh is due."""
         if self._finished is not None and self._finished <= now < self._finished + _EVERY:
             return
         self._finished = now  # A refresh that fails is not repeated in every round.
@@ -87,25 +87,29 @@ def _lock(session: Session) -> int:
 
 
 def _update_statistics(engine: ProcessEngine) -> None:
-    """After a large backlog, PostgreSQL would plan for empty tables until its next automatic analysis."""
+    """Update PostgreSQL's statistics after a large backlog, so that it does not plan for empty tables."""
     with engine.unit_of_work() as uow:
         if uow.session.connection().dialect.name == "postgresql":
             uow.session.execute(text("ANALYZE analytics_case, analytics_step, analytics_escalation"))
 
 
 def _follow_calendar(session: Session, revision: int) -> None:
-    known = CaseFact.calendar_revision
+    """Mark the instances that a changed holiday affects as outdated, and record the new calendar revision."""
+    stored_revision = CaseFact.calendar_revision
     changed = select(Holiday.id).where(
-        or_(Holiday.added_in > known, Holiday.withdrawn_in > known),
+        or_(Holiday.added_in > stored_revision, Holiday.withdrawn_in > stored_revision),
         Holiday.date.between(CaseFact.first_day, CaseFact.last_day),
     )
-    older = update(CaseFact).where(known < revision)
+    older = update(CaseFact).where(stored_revision < revision)
     session.connection().execute(older.where(changed.exists()).values(history_count=_OUTDATED))
     session.connection().execute(older.values(calendar_revision=revision))
 
 
 def _outdated(session: Session, batches: int | None = None, *, among: list[int] | None = None) -> dict[int, int]:
-    """Return the length of the history of each instance to derive. There is one more than fit into the batches."""
+    """Return the history length of each instance to derive, by ID.
+
+    The query reads one instance more than the batches can hold, so that the caller sees whether any remain.
+    """
     limit = None if batches is None else batches * _BATCH_INSTANCES + 1
     instances = select(_I.id, _I.history_count).limit(limit)
     if among is not None:
@@ -129,10 +133,12 @@ def _outdated(session: Session, batches: int | None = None, *, among: list[int] 
 
 def _outdated_callers(session: Session, ids: list[int]) -> list[int]:
     """Find the callers whose rows miss the start or the end of a call, neither of which changes their own history."""
-    known = select(StepFact.child_id).where(
+    recorded_call = select(StepFact.child_id).where(
         StepFact.child_id == _I.id, StepFact.ended_at.is_not_distinct_from(_I.ended_at)
     )
-    return list(session.scalars(select(_I.parent_id).where(_I.id.in_(ids), _I.parent_id.is_not(None), ~known.exists())))
+    return list(
+        session.scalars(select(_I.parent_id).where(_I.id.in_(ids), _I.parent_id.is_not(None), ~recorded_call.exists()))
+    )
 
 
 def _in_batches(outdated: dict[int, int]) -> Iterator[list[int]]:

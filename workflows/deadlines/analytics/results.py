@@ -15,7 +15,7 @@ _CASES_FOR_TYPICAL = 3
 
 
 class StepKind(StrEnum):
-    """What a step spends its time on."""
+    """The kinds of step that take time."""
 
     TASK = "task"  # a user task
     CALL = "call"  # a called process as a whole

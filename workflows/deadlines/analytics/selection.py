@@ -34,27 +34,27 @@ class Selection:
     unit: str = ""
 
 
-def visible_cases(read: UnitOfWork, sight: Sight) -> ColumnElement[bool]:
+def visible_cases(read: UnitOfWork, visibility: Sight) -> ColumnElement[bool]:
     """Return the condition on `CaseFact`: the plans that a reader may see, and other work within their own area."""
-    if sight.is_national:
+    if visibility.is_national:
         return true()
-    if not sight.home:
+    if not visibility.home:
         return false()
-    its_plan = (CycleUnit.cycle_id == CaseFact.cycle_id, CycleUnit.unit == CaseFact.unit)
-    plans = select(literal(1)).where(*its_plan, sight.of_units()).correlate(CaseFact).exists()
-    if not sight.upward:  # An agency does not see the other business of its province.
+    same_plan = (CycleUnit.cycle_id == CaseFact.cycle_id, CycleUnit.unit == CaseFact.unit)
+    plans = select(literal(1)).where(*same_plan, visibility.of_units()).correlate(CaseFact).exists()
+    if not visibility.upward:  # An agency does not see the other business of its province.
         return plans
-    places = extent_of(read.session, Sight(sight.home, upward=False), read.now).places
+    places = extent_of(read.session, Sight(visibility.home, upward=False), read.now).places
     return or_(plans, CaseFact.cycle_id.is_(None) & CaseFact.unit.in_([place.code for place in places]))
 
 
-def visible_processes(read: UnitOfWork, sight: Sight) -> list[str]:
+def visible_processes(read: UnitOfWork, visibility: Sight) -> list[str]:
     """Return the IDs of the processes with history that a reader may see."""
-    return sorted(read.session.scalars(select(CaseFact.process_id).where(visible_cases(read, sight)).distinct()))
+    return sorted(read.session.scalars(select(CaseFact.process_id).where(visible_cases(read, visibility)).distinct()))
 
 
 class Scope:
-    """A checked selection.
+    """A validated selection, with the SQL conditions for it.
 
     Raises:
         ProcessNotFound: The process is not deployed.
@@ -115,24 +115,24 @@ class Scope:
         )
 
     def _filters(self) -> list[ColumnElement[bool]]:
-        wanted, found = self._selection, []
-        versions = self.diagrams.versions(wanted.process_id)
-        if wanted.version is not None and wanted.version not in versions:
-            raise _unknown("version", wanted.version, f"The latest version is {max(versions)}.")
-        if wanted.cycle:
+        selection, conditions = self._selection, []
+        versions = self.diagrams.versions(selection.process_id)
+        if selection.version is not None and selection.version not in versions:
+            raise _unknown("version", selection.version, f"The latest version is {max(versions)}.")
+        if selection.cycle:
             cycles = {row.code: row.id for row in self._read.session.execute(select(Cycle.code, Cycle.id))}
-            if wanted.cycle not in cycles:
-                raise _unknown("cycle", wanted.cycle, f"Existing cycles: {', '.join(sorted(cycles)) or 'none'}.")
-            found.append(CaseFact.cycle_id == cycles[wanted.cycle])
-        if wanted.region:
-            if wanted.region not in regions():
-                raise _unknown("region", wanted.region, f"Use one of {', '.join(regions())}.")
-            found.append(CaseFact.region == wanted.region)
-        if wanted.unit:
-            if area_of(wanted.unit) != wanted.unit:
-                raise _unknown("unit", wanted.unit, "Use the code of a province or cluster, such as TH-52.")
-            found.append(CaseFact.unit == wanted.unit)
-        return found
+            if selection.cycle not in cycles:
+                raise _unknown("cycle", selection.cycle, f"Existing cycles: {', '.join(sorted(cycles)) or 'none'}.")
+            conditions.append(CaseFact.cycle_id == cycles[selection.cycle])
+        if selection.region:
+            if selection.region not in regions():
+                raise _unknown("region", selection.region, f"Use one of {', '.join(regions())}.")
+            conditions.append(CaseFact.region == selection.region)
+        if selection.unit:
+            if area_of(selection.unit) != selection.unit:
+                raise _unknown("unit", selection.unit, "Use the code of a province or cluster, such as TH-52.")
+            conditions.append(CaseFact.unit == selection.unit)
+        return conditions
 
 
 def _unknown(name: str, value: object, remedy: str) -> UnknownFilter:

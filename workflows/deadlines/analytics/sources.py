@@ -33,7 +33,10 @@ _WITH_DETAILS: Final = (
 LEVEL_FIRED: Final = (ClockEvent.kind == ClockEventKind.RUNG) & or_(
     ClockEvent.planned_at > Clock.started_at, ClockEvent.told != "{}"
 )
-"""A level whose day had passed when the task opened is recorded too, but usually sends nothing."""
+"""The condition for an escalation level that really fired.
+
+A level whose day had passed when the task opened is recorded too, but usually sends nothing.
+"""
 _OPEN_JOB: Final = text("state IN ('waiting', 'locked', 'failed')")  # as in the partial index
 
 
@@ -67,10 +70,10 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
     """
 
     def by_instance(statement: Executable) -> defaultdict[int, list[Row[Any]]]:
-        found = defaultdict(list)
+        rows_by_instance = defaultdict(list)
         for row in session.connection().execute(statement).all():
-            found[row[0]].append(row)
-        return found
+            rows_by_instance[row[0]].append(row)
+        return rows_by_instance
 
     lifetime = (_I.id, _I.state, _I.started_at, _I.ended_at)
     instances = by_instance(

@@ -31,10 +31,10 @@ def step_report(read: UnitOfWork, selection: Selection) -> StepReport:
 
 
 def observed_durations(
-    read: UnitOfWork, process_ids: Collection[str], sight: Sight, *, min_completed: int = 1
+    read: UnitOfWork, process_ids: Collection[str], visibility: Sight, *, min_completed: int = 1
 ) -> dict[tuple[str, str], Spread]:
     """Return the total time by process and element, in all versions, of each step that was completed often enough."""
-    cases = select(CaseFact.instance_id).where(CaseFact.process_id.in_(process_ids), visible_cases(read, sight))
+    cases = select(CaseFact.instance_id).where(CaseFact.process_id.in_(process_ids), visible_cases(read, visibility))
     tallies = _tally(read, process_ids, (StepFact.instance_id + 0).in_(cases))
     return {key: tally.total.spread() for key, tally in tallies.items() if tally.total.ended.total() >= min_completed}
 
@@ -90,10 +90,13 @@ class _Tally:
         )
 
 
-def _tally(read: UnitOfWork, processes: Collection[str], wanted: ColumnElement[bool]) -> dict[tuple[str, str], _Tally]:
+def _tally(
+    read: UnitOfWork, processes: Collection[str], condition: ColumnElement[bool]
+) -> dict[tuple[str, str], _Tally]:
+    """Count the selected executions by process and element. Open ones are measured up to now."""
     tallies: defaultdict[tuple[str, str], _Tally] = defaultdict(_Tally)
     connection, columns = read.session.connection(), StepFact.__table__.c
-    counted = select(func.count()).where(columns.process_id.in_(processes), wanted)
+    counted = select(func.count()).where(columns.process_id.in_(processes), condition)
 
     groups = [columns[name] for name in HISTOGRAM]
     rows = connection.execute(counted.add_columns(*groups).group_by(*groups)).all()

@@ -48,7 +48,7 @@ class Execution:
 
 
 class Trace:
-    """What an instance did: its `executions` in order of their start, and its path of `steps` and `flows`."""
+    """The trace of an instance: its `executions` in order of start, and its path of `steps` and `flows`."""
 
     def __init__(self, source: Source, diagrams: Diagrams) -> None:
         self.steps: list[str] = []
@@ -79,41 +79,61 @@ class Trace:
         self._mark_repeated_calls()
         self._complete_collections()
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
-        self.executions = sorted(executions, key=lambda one: one.started_at)
+        self.executions = sorted(executions, key=lambda execution: execution.started_at)
 
     def _read_tasks(self) -> dict[str, Execution]:
         return {
             str(row.id): Execution(
-                StepKind.TASK, row.element_id, row.version, row.created_at, row.ended_at, state_of(row.state),
-                row.claimed_at, task_id=row.id, groups=read_variables(row.candidate_groups or "[]"), part=row.part,
+                StepKind.TASK,
+                row.element_id,
+                row.version,
+                row.created_at,
+                row.ended_at,
+                state_of(row.state),
+                row.claimed_at,
+                task_id=row.id,
+                groups=read_variables(row.candidate_groups or "[]"),
+                part=row.part,
             )
             for row in self._source.tasks
-        }  # fmt: skip
+        }
 
     def _read_calls(self) -> dict[str, Execution]:
         return {
             str(row.id): Execution(
-                StepKind.CALL, row.parent_element_id or "", self._version, row.started_at, row.ended_at,
-                state_of(row.state), child_id=row.id,
+                StepKind.CALL,
+                row.parent_element_id or "",
+                self._version,
+                row.started_at,
+                row.ended_at,
+                state_of(row.state),
+                child_id=row.id,
             )
             for row in self._source.children
-        }  # fmt: skip
+        }
 
     def _mark_repeated_calls(self) -> None:
         """Mark the calls that followed a completed one. Items of a list must also belong to a later round."""
-        first: dict[str, tuple[dt.datetime, int]] = {}
-        for name, call in self._calls.items():
+        first_completions: dict[str, tuple[dt.datetime, int]] = {}
+        for child_id, call in self._calls.items():
             key = call.element_id
-            this = self._call_rounds.get(name, self._round(key))
-            if key in first and first[key][0] <= call.started_at:
+            current_round = self._call_rounds.get(child_id, self._round(key))
+            if key in first_completions and first_completions[key][0] <= call.started_at:
                 is_item = self._diagram.is_per_item(key)
-                call.is_rework = self._is_later_round(key, this, first[key][1]) if is_item else self._can_repeat(key)
+                call.is_rework = (
+                    self._is_later_round(key, current_round, first_completions[key][1])
+                    if is_item
+                    else self._can_repeat(key)
+                )
             call.is_rework |= key in self._corrections
             if call.state is Subset.COMPLETED and call.ended_at:
-                first.setdefault(key, (call.ended_at, this))
+                first_completions.setdefault(key, (call.ended_at, current_round))
 
     def _complete_collections(self) -> None:
-        """The last reply cancels the task that closes a collection. Leaving those out would measure only late ones."""
+        """Count a task that closes a collection as completed if the last reply cancelled it.
+
+        Otherwise only the collections that ran late would be measured.
+        """
         instance = self._source.instance
         undone = (entry.at for entry in self._source.history if entry.kind == "task_reopened")
         interruptions = {instance.ended_at, *self._repairs, *undone}
@@ -167,7 +187,7 @@ class Trace:
         if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
             self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
         if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
-            self._last.is_return |= not self._returned_by  # Resubmitting returned work is no second return.
+            self._last.is_return |= not self._returned_by  # Resubmitting returned work is not a second return.
             self._returned_by = ""
         if self._last and self._last.is_return and len(self._diagram.process.elements[flow.source].outgoing) > 1:
             self._corrections |= self._diagram.corrections(flow, self._entries)
@@ -184,8 +204,8 @@ class Trace:
             # The history omits the flows of the branches that reached a join early.
             for flow in element.incoming:
                 before = process.elements[process.flows[flow].source]
-                is_only_way = len(before.outgoing) == 1 and before.id in self._entries
-                if is_only_way or element.kind is ElementKind.PARALLEL_GATEWAY:
+                is_only_path = len(before.outgoing) == 1 and before.id in self._entries
+                if is_only_path or element.kind is ElementKind.PARALLEL_GATEWAY:
                     self.flows.add(flow)
         waits = key in self._diagram.waits
         if waits and self._resume(key, at):
@@ -219,9 +239,9 @@ class Trace:
     def _follow_task(self, task: Execution, entry: Entry) -> None:
         completed = self._completed[task.element_id]
         if entry.kind == "task_created":
-            key, this = entry.element_id, self._round(entry.element_id)
+            key, current_round = entry.element_id, self._round(entry.element_id)
             task.is_rework = self._can_repeat(key) and any(
-                self._is_later_round(key, this, number) or self._item(task) in items
+                self._is_later_round(key, current_round, number) or self._item(task) in items
                 for number, items in completed.items()
             )
             task.is_rework |= key in self._corrections
@@ -245,23 +265,25 @@ class Trace:
         return self._arrivals[self._multi_instance(element_id)]
 
     def _multi_instance(self, element_id: str) -> str:
-        found = [one.id for one in self._diagram.enclosing(element_id) if one.multi_instance]
-        return found[-1] if found else ""
+        activities = [element.id for element in self._diagram.enclosing(element_id) if element.multi_instance]
+        return activities[-1] if activities else ""
 
-    def _is_later_round(self, element_id: str, this: int, other: int) -> bool:
-        return other < this and self._can_repeat(self._multi_instance(element_id))
+    def _is_later_round(self, element_id: str, current_round: int, other_round: int) -> bool:
+        return other_round < current_round and self._can_repeat(self._multi_instance(element_id))
 
     def _can_repeat(self, element_id: str) -> bool:
-        """Only a loop or a repair leads back to finished work. An event or a second branch brings new work."""
+        """Return whether a loop or a repair can repeat a step. An event or a second branch brings new work."""
         return bool(self._repairs) or self._diagram.is_in_loop(element_id)
 
     def _item(self, task: Execution) -> tuple[str, int]:
         """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""
-        around = self._diagram.enclosing(task.element_id)
-        in_turn = (
-            one for one in around if one.triggered_by_event or (one.multi_instance and one.multi_instance.sequential)
+        enclosing = self._diagram.enclosing(task.element_id)
+        sequential = (
+            element
+            for element in enclosing
+            if element.triggered_by_event or (element.multi_instance and element.multi_instance.sequential)
         )
-        return task.part, sum(self._entries[one.id] for one in in_turn)
+        return task.part, sum(self._entries[element.id] for element in sequential)
 
     def _end_wait(self, element_id: str, at: dt.datetime, state: Subset) -> Execution | None:
         if not self._waiting[element_id]:
@@ -285,8 +307,8 @@ class Trace:
                 call.version = self._version
 
     def _real_waits(self) -> list[Execution]:
-        """Return the waits without the service tasks that ran at once, which the history enters and never ends."""
-        jobs, found = Counter(row.element_id for row in self._source.open_jobs), []
+        """Return the waits, except service tasks that ran immediately, whose end the history does not record."""
+        jobs, waits = Counter(row.element_id for row in self._source.open_jobs), []
         for wait in reversed(self._waits):
             if wait.ended_at is None and wait.is_job:
                 if not jobs[wait.element_id]:
@@ -294,8 +316,8 @@ class Trace:
                 jobs[wait.element_id] -= 1
             if wait.ended_at is None and self._source.instance.ended_at is not None:
                 wait.ended_at, wait.state = self._source.instance.ended_at, Subset.CANCELLED
-            found.append(wait)
-        return found[::-1]
+            waits.append(wait)
+        return waits[::-1]
 
 
 def _without_reopened_calls(source: Source) -> Iterator[Entry]:
@@ -315,14 +337,14 @@ def _without_reopened_calls(source: Source) -> Iterator[Entry]:
 
 def _without_undone(history: Iterable[Entry]) -> list[Entry]:
     """Remove each completion that was undone, together with the steps that it caused."""
-    kept: list[Entry] = []
+    entries: list[Entry] = []
     completions: dict[str | None, int] = {}
     for entry in history:
         task = entry.details.get("task")
         if entry.kind == "task_completed":
-            completions[task] = len(kept)
+            completions[task] = len(entries)
         elif entry.kind == "task_reopened" and task in completions:
             start = completions.pop(task)
-            kept[start:] = [one for one in kept[start:] if one.kind in (*ACTIONS, *MIGRATIONS)]
-        kept.append(entry)
-    return kept
+            entries[start:] = [undone for undone in entries[start:] if undone.kind in (*ACTIONS, *MIGRATIONS)]
+        entries.append(entry)
+    return entries

@@ -1,7 +1,7 @@
-"""Statutory clocks: every due date as a record with its history, and the ladders of reminders and escalation.
+"""Statutory deadlines: a record with a history for every due date, and the escalation policies.
 
-`workflows.install` plugs the listener `ClockKeeper` and the duties `LadderSweep` and `Deeds` into the engine. Pages
-read `find_clock` and `sum_of`; `explain` is behind `saanphaen clocks explain`.
+`workflows.install` adds the listener `ClockKeeper` and the scheduled jobs `LadderSweep` and `Deeds` to the engine.
+Pages use `find_clock` and `sum_of`. `explain` implements `saanphaen clocks explain`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""By what due dates are counted: clocks keep the period and the day, so that the sum can be shown and counted again."""
+"""Stores the period and start day of each deadline, so that its date can be explained and recalculated."""
 
 from __future__ import annotations
 
@@ -22,19 +22,19 @@ _COUNT: Final = Prepared(
 
 
 def counted_by(rule: str, since: dt.datetime) -> dict[str, Any]:
-    """Return by what a due date is counted, and from which day; a date that was set is the sum of nothing."""
-    counted = read_count(rule, day_of(since))
-    if counted is None:
+    """Return a deadline's rule, period and start day as column values. A fixed date has no period."""
+    calculation = read_count(rule, day_of(since))
+    if calculation is None:
         return {"rule": rule, "period": None, "period_from": None}
-    period, start = counted
-    words = str(rule) if isinstance(rule, CountedDate) else str(replace(period, whose=""))
-    return {"rule": words, "period": str(period), "period_from": start}
+    period, start = calculation
+    rule_text = str(rule) if isinstance(rule, CountedDate) else str(replace(period, whose=""))
+    return {"rule": rule_text, "period": str(period), "period_from": start}
 
 
 def read_count(rule: object, since: dt.date) -> tuple[Period, dt.date] | None:
-    """Return the period that a rule stands for and the day from which it is counted, None where it says a date.
+    """Return a rule's period and the day from which it is counted, or None for a fixed date.
 
-    That is the day on which the clock began, unless the rule brings its own, such as that of a cycle's calendar.
+    The start is the day on which the deadline began, unless the rule has its own, such as a day in a cycle's calendar.
     """
     if isinstance(rule, CountedDate):
         return rule.period, rule.since
@@ -42,13 +42,14 @@ def read_count(rule: object, since: dt.date) -> tuple[Period, dt.date] | None:
     return (period, since) if period is not None else None
 
 
-def keep_counts(session: Session, counts: Iterable[tuple[str, Period | str | None, dt.date]]) -> None:
-    """Say what due dates that were just set are the sum of: task, period (None where of nothing), the day before it.
+def keep_counts(session: Session, calculations: Iterable[tuple[str, Period | str | None, dt.date]]) -> None:
+    """Record how newly set due dates were calculated, as task ID, period and the day before the period.
 
-    A clock takes a date that is set for the sum of nothing; who has counted it says so afterwards.
+    Setting a due date stores it as a fixed date, so code that calculated the date calls this afterwards. A period of
+    None means a fixed date.
     """
     rows = (
-        {"task": int(task), "new_period": str(period) if period else None, "new_from": since if period else None}
-        for task, period, since in counts
+        {"task": int(task_id), "new_period": str(period) if period else None, "new_from": since if period else None}
+        for task_id, period, since in calculations
     )
     _COUNT.put(session.connection(), *rows)

@@ -1,4 +1,4 @@
-"""What the room of clocks refuses, and why."""
+"""The errors of deadlines and escalation policies."""
 
 from __future__ import annotations
 

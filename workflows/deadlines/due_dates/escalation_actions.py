@@ -1,7 +1,7 @@
-"""What a ladder does beside telling people: raises a priority, gives a task back, offers it further, escalates.
+"""Performs escalation actions: raising a priority, releasing or offering a task, and BPMN escalations.
 
-A rung leaves its deeds as rows in its own transaction; this duty does each in one of its own, so that the locks
-of a run are taken in the same order by everybody.
+When a level fires, its transaction only queues the actions as rows. This scheduled job performs each in a separate
+transaction, so that all code takes an instance's locks in the same order.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 LATER: Final = dt.timedelta(hours=1)
-"""After which a deed on a suspended run is tried again."""
+"""The delay before an action on a suspended instance is retried."""
 
 DONE: Final = "done"
 _D: Final = ClockDeed.__table__.c
@@ -50,16 +50,16 @@ _SETTLE: Final = (
 
 
 def put_deeds(session: Session, rows: Sequence[dict[str, object]]) -> None:
-    """Leave deeds to be done, each once for a rung of a due date."""
+    """Queue escalation actions. Each is queued only once for a level and due date."""
     if rows:
         dialect = postgresql if session.connection().dialect.name == "postgresql" else sqlite
-        once = ["clock_id", "due", "rung", "deed", "value"]
-        statement = dialect.insert(ClockDeed).on_conflict_do_nothing(index_elements=once)
+        unique_columns = ["clock_id", "due", "rung", "deed", "value"]
+        statement = dialect.insert(ClockDeed).on_conflict_do_nothing(index_elements=unique_columns)
         session.connection().execute(statement, [{**row, "outcome": ""} for row in rows])
 
 
 class Deeds(TimedDuty):
-    """A duty of the engine: does what rungs have left to be done, one a transaction."""
+    """The scheduled job that performs queued escalation actions, one per transaction."""
 
     next_due = _EARLIEST
 
@@ -67,28 +67,31 @@ class Deeds(TimedDuty):
         self._positions = positions
 
     def run(self, uow: UnitOfWork) -> int:
-        """Do the next of what is due; returns how many."""
+        """Perform the next action that is due, and return how many were processed."""
         connection = uow.session.connection()
-        deed = connection.execute(_DUE, {"now": uow.now}).first()
-        if deed is None:
+        action = connection.execute(_DUE, {"now": uow.now}).first()
+        if action is None:
             return 0
-        clock = connection.execute(_CLOCK, {"key": deed.clock_id}).one()
-        again, told = None, DONE
+        deadline = connection.execute(_CLOCK, {"key": action.clock_id}).one()
+        retry_at, outcome = None, DONE
         try:
-            self._do(uow, deed, clock)
+            self._do(uow, action, deadline)
         except InstanceNotActive:
-            again, told = uow.now + LATER, "suspended"
+            retry_at, outcome = uow.now + LATER, "suspended"
         except ConcurrentUpdate:
             raise
-        except (StateConflict, TaskNotFound) as error:  # the task is over, a body's, or nobody has it: nothing changed
-            told = error.code
+        # The task has ended, belongs to a body, or is unclaimed.
+        except (StateConflict, TaskNotFound) as error:
+            outcome = error.code
         connection = uow.session.connection()
-        settled = {"key": deed.id, "again": again, "at": None if again else uow.now, "told": told}
-        connection.execute(_SETTLE, settled)
-        if told == DONE:
-            who = {"actor": SYSTEM.id, "capacity": SYSTEM.capacity}
-            facts = {"rung": deed.rung, "reason": f"{deed.deed}:{deed.value}", "due": deed.due}
-            connection.execute(insert(ClockEvent), [line(clock.id, ClockEventKind.DEED, uow.now, **who, **facts)])
+        parameters = {"key": action.id, "again": retry_at, "at": None if retry_at else uow.now, "told": outcome}
+        connection.execute(_SETTLE, parameters)
+        if outcome == DONE:
+            actor_fields = {"actor": SYSTEM.id, "capacity": SYSTEM.capacity}
+            facts = {"rung": action.rung, "reason": f"{action.deed}:{action.value}", "due": action.due}
+            connection.execute(
+                insert(ClockEvent), [line(deadline.id, ClockEventKind.DEED, uow.now, **actor_fields, **facts)]
+            )
         return 1
 
     def _do(self, uow: UnitOfWork, deed: Row[Any], clock: Row[Any]) -> None:
@@ -104,7 +107,7 @@ class Deeds(TimedDuty):
                 if any(group.partition("@")[0] in DECIDING for group in groups):
                     raise StateConflict("Expected a task that others may do, but a body decides in it; tell them only.")
                 ownership = Ownership(clock.assignee, (), groups, clock.unit)
-                further = groups_of(Remembered(self._positions, uow.session, uow.now), ownership, deed.value)
-                uow.tasks.offer(task_id, further, reason=reason)
+                extra_groups = groups_of(Remembered(self._positions, uow.session, uow.now), ownership, deed.value)
+                uow.tasks.offer(task_id, extra_groups, reason=reason)
             case Deed.ESCALATION:
                 uow.tasks.escalate(task_id, deed.value)

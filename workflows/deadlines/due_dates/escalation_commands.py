@@ -78,9 +78,9 @@ class AssignPolicy(ChangeCommand[None]):
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        book, use = read_ladders(uow.session), self.use
+        policies, use = read_ladders(uow.session), self.use
         step = "/".join(filter(None, (use.process_id, use.element_id)))
-        before, after = (_title(book.ladders.get(name)) for name in (book.uses.get(use, ""), self.name))
+        before, after = (_title(policies.ladders.get(name)) for name in (policies.uses.get(use, ""), self.name))
         rows = [Difference((Value("process_step", step), Value("role", use.role)), before, after)]
         for old, new in replaced_by(uow.session, use, self.name):
             rows += _level_rows(_title(old), old.rungs, new.rungs)

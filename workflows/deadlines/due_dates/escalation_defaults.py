@@ -1,4 +1,4 @@
-"""The ladders as shipped, and for whom they are; administrators change both on a page."""
+"""The shipped escalation policies and their assignments. Administrators can change both."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ _UP_TO_GOVERNOR: Final = (
     Rung(days=3, tells=(f"{ROLE}governor",)),
 )
 LADDERS: Final[Mapping[str, Ladder]] = {
-    ladder.name: ladder
-    for ladder in (
+    policy.name: policy
+    for policy in (
         Ladder(
             DEFAULT,
             "การแจ้งเตือนมาตรฐาน",
             (*_UP_TO_GOVERNOR, Rung(days=5, tells=(f"{ROLE}cluster_head", f"{ROLE}nesdc"))),
         ),
         Ladder(LOCAL, "การแจ้งเตือนภายในจังหวัด", _UP_TO_GOVERNOR),
-        # Nobody commands those who are invited: who is late with an opinion is reminded, and that is all.
+        # Invited organisations have no superior to escalate to, so a late opinion causes only reminders.
         Ladder(INVITED, "ผู้ได้รับเชิญให้ความเห็น", (*_REMINDERS, Rung(days=1, tells=(Audience.OWNER,)))),
     )
 }

@@ -1,4 +1,4 @@
-"""Who would be told on a day, by the ladders as they are now: a dry run that writes nothing."""
+"""Forecasts who would be notified on a day under the current escalation policies. Nothing is written."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from workflows.organization.geography import areas_or_nation, cluster_of
 LONGEST_LIST: Final = 200
 _WORKING_DAYS: Final = 5
 _C: Final = Clock.__table__.c
-_OPEN: Final = text("ended_at IS NULL")  # as the partial index says it
+_OPEN: Final = text("ended_at IS NULL")  # Written exactly as in the partial index.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Expected:
-    """A clock that speaks on the day, with whom it tells."""
+    """A deadline whose escalation level fires on the day, with the recipients."""
 
     task_id: str
     name: str
@@ -40,7 +40,7 @@ class Expected:
 
 @dataclass(frozen=True, slots=True)
 class Forecast:
-    """What a day would bring: the first of it in order of due date, and how many clocks speak in all."""
+    """The first reminders of a day in order of due date, and the total number."""
 
     expected: tuple[Expected, ...]
     total: int
@@ -55,47 +55,47 @@ def who_is_told(
     unit: str = "",
     limit: int = LONGEST_LIST,
 ) -> Forecast:
-    """Return who would be told on a day if nothing changed until then.
+    """Return who would be notified on a day if nothing changed until then.
 
     Args:
-        session: Where.
-        day: In Thailand.
-        positions: Who holds what.
-        areas_of: Where units lie.
+        session: The database session.
+        day: The day, in Thai time.
+        positions: Finds the holders of positions.
+        areas_of: Finds the areas that contain a unit.
         unit: Only tasks of this unit, or of units in this province, cluster or region.
-        limit: How many clocks are listed.
+        limit: The maximum number of deadlines to list.
     """
-    book = read_ladders(session)
-    at = moment_of(day, dt.time(12, 0))
-    people = Remembered(positions, session, at)
-    found: list[Expected] = []
+    policies = read_ladders(session)
+    noon = moment_of(day, dt.time(12, 0))
+    people = Remembered(positions, session, noon)
+    reminders: list[Expected] = []
     total = 0
-    steps = _Steps(session, areas_of, book, day)
-    for clock in session.execute(_around(book, day)):
-        if unit and unit not in _places(clock.unit):
+    steps = _Steps(session, areas_of, policies, day)
+    for deadline in session.execute(_around(policies, day)):
+        if unit and unit not in _places(deadline.unit):
             continue
-        step = steps.of(clock)
+        step = steps.of(deadline)
         if step is None:
             continue
         total += 1
-        if len(found) < limit:
-            told = tuple(person for person, _channels in people_of_step(people, ownership_of(clock), step))
-            found.append(
+        if len(reminders) < limit:
+            recipients = tuple(person for person, _channels in people_of_step(people, ownership_of(deadline), step))
+            reminders.append(
                 Expected(
-                    task_id=str(clock.task_id),
-                    name=clock.name,
-                    business_key=clock.business_key,
-                    unit=clock.unit,
-                    due=clock.due,
+                    task_id=str(deadline.task_id),
+                    name=deadline.name,
+                    business_key=deadline.business_key,
+                    unit=deadline.unit,
+                    due=deadline.due,
                     rung=step.days,
-                    people=told,
+                    people=recipients,
                 )
             )
-    return Forecast(tuple(found), total)
+    return Forecast(tuple(reminders), total)
 
 
 class _Steps:
-    """Finds the step that a clock climbs on a day; clocks of one unit, date and ladder share the answer."""
+    """Finds the escalation step that fires for a deadline on a day. Caches by unit, due date and policy."""
 
     def __init__(self, session: Session, areas_of: AreasOf, book: Book, day: dt.date) -> None:
         self._session = session
@@ -104,23 +104,23 @@ class _Steps:
         self._day = day
         self._known: dict[tuple[str, dt.datetime, str], tuple[tuple[Step, dt.datetime], ...]] = {}
 
-    def of(self, clock: Row[Any]) -> Step | None:
-        ladder = self._book.ladder_for(clock.process_id, clock.element_id, clock.role, clock.ladder)
-        due = late_from(clock.due, clock.started_at)
-        key = (clock.unit, due, ladder.name)
+    def of(self, deadline: Row[Any]) -> Step | None:
+        policy = self._book.ladder_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
+        due = late_from(deadline.due, deadline.started_at)
+        key = (deadline.unit, due, policy.name)
         if key not in self._known:
-            days_off = read_calendar(self._session, self._areas_of(self._session, clock.unit)).days_off
-            planned = ((step, moment_of_rung(step.days, due, days_off)) for step in ladder.steps)
+            days_off = read_calendar(self._session, self._areas_of(self._session, deadline.unit)).days_off
+            planned = ((step, moment_of_rung(step.days, due, days_off)) for step in policy.steps)
             self._known[key] = tuple(pair for pair in planned if day_of(pair[1]) == self._day)
-        since = clock.laddered_since or clock.started_at
-        ahead = (step for step, at in self._known[key] if at > since)
-        return next((step for step in ahead if clock.climbed is None or step.days > clock.climbed), None)
+        since = deadline.laddered_since or deadline.started_at
+        upcoming = (step for step, moment in self._known[key] if moment > since)
+        return next((step for step in upcoming if deadline.climbed is None or step.days > deadline.climbed), None)
 
 
-def _around(book: Book, day: dt.date) -> Any:
-    """Return the question for the clocks whose due date is near enough for a rung on the day."""
-    days = [step.days for ladder in book.ladders.values() for step in ladder.steps] or [0]
-    before, after = (dt.timedelta(weeks=abs(reach) // _WORKING_DAYS * 2 + 3) for reach in (max(days), min(days)))
+def _around(policies: Book, day: dt.date) -> Any:
+    """Return a query for the deadlines that are near enough to the day for a level to fire on it."""
+    days = [step.days for policy in policies.ladders.values() for step in policy.steps] or [0]
+    before, after = (dt.timedelta(weeks=abs(offset) // _WORKING_DAYS * 2 + 3) for offset in (max(days), min(days)))
     first, last = end_of(day - before), end_of(day + after)
     near = (_C.due <= last) & ((_C.due >= first) | (_C.started_at >= first))
     return select(Clock.__table__).where(_OPEN, _C.state == ClockState.RUNNING, near).order_by(_C.due, _C.id)

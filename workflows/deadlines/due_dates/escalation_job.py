@@ -1,7 +1,7 @@
-"""Climbs the ladders: tells people what falls due, each rung of each clock once, in order, however many workers run.
+"""Fires the escalation levels that are due, each once and in order, however many workers run.
 
-Plugged in as a duty of the engine: `LadderSweep(areas_of=…, positions=OrganizationPositions())`. A batch locks the
-clocks that it looks at; what their rungs tell, that it was told, and what comes next are one transaction.
+`LadderSweep` is a scheduled job of the engine. Each batch locks its deadlines. The notifications, the record that they
+were sent and the next planned levels are written in one transaction.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ log = logging.getLogger("workflows.clocks.escalation")
 
 BATCH: Final = 500
 LATER: Final = dt.timedelta(minutes=10)
-"""After which a clock is looked at again whose people cannot be found out; it holds up no other."""
+"""The delay before retrying a deadline whose recipients could not be found. Others are not held up."""
 
 _C: Final = Clock.__table__.c
 _EARLIEST: Final = Prepared(select(func.min(_C.next_at)).where(LADDERED))
@@ -66,22 +66,22 @@ _GO_ON: Final = (
 
 
 def look_again(session: Session, now: dt.datetime) -> None:
-    """Let the worker plan the next rung of every clock again: days off have changed, and may have moved it forward."""
+    """Make the worker replan every deadline's next level, which a holiday change may have brought forward."""
     session.connection().execute(_LOOK_AGAIN, {"now": now})
 
 
 def wait_for_count(session: Session) -> None:
-    """Let the ladders of clocks that are the sum of a period wait until it is counted again: the due date may move."""
+    """Suspend the escalation of calculated deadlines until they are recalculated, because they may move."""
     session.connection().execute(_WAIT)
 
 
-def go_on(session: Session, clocks: Sequence[int], now: dt.datetime) -> None:
-    """Let ladders that waited for a count go on where the due date stays."""
-    session.connection().execute(_GO_ON, {"clocks": clocks, "now": now})
+def go_on(session: Session, deadline_ids: Sequence[int], now: dt.datetime) -> None:
+    """Resume the escalation of deadlines whose due dates a recalculation left unchanged."""
+    session.connection().execute(_GO_ON, {"clocks": deadline_ids, "now": now})
 
 
 class LadderSweep(TimedDuty):
-    """A duty of the engine: what the ladders of all clocks have to tell by now."""
+    """The scheduled job that fires the due escalation levels of all deadlines."""
 
     next_due = _EARLIEST
 
@@ -92,19 +92,19 @@ class LadderSweep(TimedDuty):
         self._tells_with_task = tells_with_task
 
     def run(self, uow: UnitOfWork) -> int:
-        """Climb a batch of rungs that are due, the earliest first; returns how many clocks it had in hand."""
-        clocks = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH}).all()
-        if clocks:
-            people = Remembered(self._positions, uow.session, uow.now, groups_of_all(clocks))
+        """Fire a batch of due levels, earliest first, and return the number of deadlines processed."""
+        deadlines = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH}).all()
+        if deadlines:
+            people = Remembered(self._positions, uow.session, uow.now, groups_of_all(deadlines))
             batch = _Batch(uow.session, self._areas_of, people, uow.now, tells_with_task=self._tells_with_task)
-            for clock in clocks:
-                batch.look_at(clock)
+            for deadline in deadlines:
+                batch.look_at(deadline)
             batch.write()
-        return len(clocks)
+        return len(deadlines)
 
 
 class _Batch:
-    """What is said and written of some clocks, gathered, so that it costs a few statements for all of them."""
+    """Collects the notifications and updates for many deadlines, and writes them in a few statements."""
 
     def __init__(
         self, session: Session, areas_of: AreasOf, positions: Remembered, now: dt.datetime, *, tells_with_task: bool
@@ -115,129 +115,140 @@ class _Batch:
         self._now = now
         self._tells_with_task = tells_with_task
         self._ladder_for = cache(read_ladders(session).ladder_for)
-        self._people: dict[tuple[object, ...], list[tuple[Told, tuple[str, ...]]]] = {}  # many clocks tell the same
+        # Many deadlines share recipients.
+        self._people: dict[tuple[object, ...], list[tuple[Told, tuple[str, ...]]]] = {}
         self._days_off: dict[str, DaysOff] = {}
         self._places: list[dict[str, object]] = []
         self._lines: list[tuple[str, Mapping[str, Any], dict[str, str]]] = []
         self._notices: list[Notice] = []
         self._overtaken: list[tuple[str, str]] = []
-        self._reminded: list[int] = []  # tasks whose owners have more to hear by now than that they are there
+        self._reminded: list[int] = []  # Tasks whose "new task" notification a reminder supersedes.
         self._deeds: list[dict[str, object]] = []
 
-    def look_at(self, clock: Row[Any]) -> None:
-        """Climb the clock's next rung where it is due; where it is not (any more), note when it will be."""
+    def look_at(self, deadline: Row[Any]) -> None:
+        """Fire a deadline's next level if it is due, and otherwise record when it will be."""
         try:
-            self._climb(clock)
+            self._climb(deadline)
         except (DBAPIError, EngineError):
             raise
-        except Exception as error:  # whatever is wrong with one clock, the others are told of
-            log.warning("clock_not_climbed", extra={"clock": clock.id}, exc_info=error)
-            self._place(clock, clock.climbed, clock.next_rung, self._now + LATER)
+        except Exception as error:  # One faulty deadline must not block the others.
+            log.warning("clock_not_climbed", extra={"clock": deadline.id}, exc_info=error)
+            self._place(deadline, deadline.climbed, deadline.next_rung, self._now + LATER)
 
     def write(self) -> None:
-        """Write it all."""
+        """Write the collected notifications, events, actions and progress."""
         connection = self._session.connection()
-        told = tell(self._session, self._notices, now=self._now)
+        notified = tell(self._session, self._notices, now=self._now)
         overtake(self._session, self._overtaken, now=self._now)
         overtake_arrivals(self._session, self._reminded, now=self._now)
-        lines = [
+        event_rows = [
             {
                 **facts,
-                "told": orjson.dumps({p: part for p, part in parts.items() if (p, key) in told}).decode(),
+                "told": orjson.dumps({p: part for p, part in parts.items() if (p, key) in notified}).decode(),
             }
             for key, facts, parts in self._lines
         ]
-        _TELL.put(connection, *lines)
+        _TELL.put(connection, *event_rows)
         put_deeds(self._session, self._deeds)
         _PLACE.put(connection, *self._places)
 
-    def _climb(self, clock: Row[Any]) -> None:
-        ladder = self._ladder_for(clock.process_id, clock.element_id, clock.role, clock.ladder)
-        if clock.unit not in self._days_off:
-            areas = self._areas_of(self._session, clock.unit)
-            self._days_off[clock.unit] = read_calendar(self._session, areas).days_off
-        days_off, since = self._days_off[clock.unit], clock.laddered_since or clock.started_at
-        due = late_from(clock.due, clock.started_at)  # nobody above hears of days that had passed before it came
-        planned = next_step(ladder.steps, due, days_off, climbed=clock.climbed, since=since)
-        climbed = clock.climbed
+    def _climb(self, deadline: Row[Any]) -> None:
+        policy = self._ladder_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
+        if deadline.unit not in self._days_off:
+            areas = self._areas_of(self._session, deadline.unit)
+            self._days_off[deadline.unit] = read_calendar(self._session, areas).days_off
+        days_off, since = self._days_off[deadline.unit], deadline.laddered_since or deadline.started_at
+        due = late_from(deadline.due, deadline.started_at)  # Days before the task arrived do not count as late.
+        planned = next_step(policy.steps, due, days_off, climbed=deadline.climbed, since=since)
+        last_level = deadline.climbed
         if planned is not None and planned.at <= self._now:
             morning = days_off.awake(self._now)
-            if morning > self._now and not self._comes_with_task(clock, planned):
-                self._place(clock, climbed, planned.step.days, morning)  # nothing rings at night, or on a day off
+            if morning > self._now and not self._comes_with_task(deadline, planned):
+                # Send nothing at night or on a holiday.
+                self._place(deadline, last_level, planned.step.days, morning)
                 return
-            self._speak(clock, ladder, planned, days_off)
-            climbed = planned.step.days
-            planned = next_step(ladder.steps, due, days_off, climbed=climbed, since=since)
-        rung, at = (planned.step.days, planned.at) if planned is not None else (None, None)
-        self._place(clock, climbed, rung, at)
+            self._speak(deadline, policy, planned, days_off)
+            last_level = planned.step.days
+            planned = next_step(policy.steps, due, days_off, climbed=last_level, since=since)
+        level, next_at = (planned.step.days, planned.at) if planned is not None else (None, None)
+        self._place(deadline, last_level, level, next_at)
 
-    def _comes_with_task(self, clock: Row[Any], planned: Planned) -> bool:
-        """Tell whether a rung lay behind a task when it opened: that is said with the task, and not once more."""
-        return bool(self._tells_with_task and clock.started_by == TASK_OPENED and planned.at == clock.started_at)
+    def _comes_with_task(self, deadline: Row[Any], planned: Planned) -> bool:
+        """Return whether a level had passed when the task opened, so that the task's announcement covers it."""
+        return bool(self._tells_with_task and deadline.started_by == TASK_OPENED and planned.at == deadline.started_at)
 
-    def _place(self, clock: Row[Any], climbed: int | None, rung: int | None, at: dt.datetime | None) -> None:
-        self._places.append({"key": clock.id, "last": climbed, "rung": rung, "at": at})
+    def _place(
+        self, deadline: Row[Any], last_level: int | None, level: int | None, next_at: dt.datetime | None
+    ) -> None:
+        self._places.append({"key": deadline.id, "last": last_level, "rung": level, "at": next_at})
 
-    def _speak(self, clock: Row[Any], ladder: Ladder, planned: Planned, days_off: DaysOff) -> None:
-        ownership = ownership_of(clock)
-        whose = (ladder.name, planned.step.days, clock.assignee, clock.users, clock.groups, clock.unit)
-        people = self._people.get(whose)
+    def _speak(self, deadline: Row[Any], policy: Ladder, planned: Planned, days_off: DaysOff) -> None:
+        """Collect the notifications, the history event and the actions of an escalation step."""
+        ownership = ownership_of(deadline)
+        cache_key = (policy.name, planned.step.days, deadline.assignee, deadline.users, deadline.groups, deadline.unit)
+        people = self._people.get(cache_key)
         if people is None:
-            people = self._people[whose] = people_of_step(self._positions, ownership, planned.step)
+            people = self._people[cache_key] = people_of_step(self._positions, ownership, planned.step)
         if not people:
-            log.info("rung_without_anybody", extra={"clock": clock.id, "rung": planned.step.days})
-        key = key_of_rung(clock.id, planned.step.days, clock.due)
-        facts = _facts(clock, planned, days_off, self._now)
-        comes = self._comes_with_task(clock, planned)
-        if not comes and any(told.part == Audience.OWNER for told, _channels in people):
-            self._reminded.append(clock.task_id)
+            log.info("rung_without_anybody", extra={"clock": deadline.id, "rung": planned.step.days})
+        key = key_of_rung(deadline.id, planned.step.days, deadline.due)
+        facts = _facts(deadline, planned, days_off, self._now)
+        comes_with_task = self._comes_with_task(deadline, planned)
+        if not comes_with_task and any(recipient.part == Audience.OWNER for recipient, _channels in people):
+            self._reminded.append(deadline.task_id)
         self._notices += [
             Notice(
-                person_id=told.person,
-                kind=_kind(planned.step.days, told.part),
+                person_id=recipient.person,
+                kind=_kind(planned.step.days, recipient.part),
                 key=key,
-                facts={**facts, "as": told.part, "group": told.group},
+                facts={**facts, "as": recipient.part, "group": recipient.group},
                 urgent=planned.step.days >= 0,
                 channels=channels,
-                with_task=comes and told.part == Audience.OWNER,
+                with_task=comes_with_task and recipient.part == Audience.OWNER,
             )
-            for told, channels in people
+            for recipient, channels in people
         ]
-        if clock.climbed is not None:
-            before = key_of_rung(clock.id, clock.climbed, clock.due)
-            self._overtaken += [(told.person, before) for told, _channels in people]
-        said = line(
-            clock.id,
+        if deadline.climbed is not None:
+            previous_key = key_of_rung(deadline.id, deadline.climbed, deadline.due)
+            self._overtaken += [(recipient.person, previous_key) for recipient, _channels in people]
+        event = line(
+            deadline.id,
             ClockEventKind.RUNG,
             self._now,
             actor=SYSTEM.id,
             capacity=SYSTEM.capacity,
-            due=clock.due,
+            due=deadline.due,
             rung=planned.step.days,
             planned_at=planned.at,
-            ladder=f"{ladder.name}/{ladder.version}",
+            ladder=f"{policy.name}/{policy.version}",
         )
-        self._lines.append((key, said, {told.person: told.part for told, _channels in people}))
+        self._lines.append((key, event, {recipient.person: recipient.part for recipient, _channels in people}))
         self._deeds += [
-            {"clock_id": clock.id, "due": clock.due, "rung": planned.step.days, "deed": act.deed, "value": act.value}
+            {
+                "clock_id": deadline.id,
+                "due": deadline.due,
+                "rung": planned.step.days,
+                "deed": action.deed,
+                "value": action.value,
+            }
             | {"created_at": self._now, "next_at": self._now}
-            for rung, time in planned.step.rungs
-            if time == 0 and _speaks(rung.until, ownership)
-            for act in rung.acts
+            for level, repetition in planned.step.rungs
+            if repetition == 0 and _speaks(level.until, ownership)
+            for action in level.acts
         ]
 
 
 def people_of_step(positions: Remembered, ownership: Ownership, step: Step) -> list[tuple[Told, tuple[str, ...]]]:
-    """Return whom a step tells, each once, with the channels that its rungs ask for."""
-    found: dict[str, Told] = {}
+    """Return each recipient of an escalation step once, with the channels that its levels request."""
+    recipients: dict[str, Told] = {}
     channels: dict[str, dict[str, None]] = {}
-    for rung, _time in step.rungs:
-        if not _speaks(rung.until, ownership):
+    for level, _repetition in step.rungs:
+        if not _speaks(level.until, ownership):
             continue
-        for told in people_of(positions, ownership, rung.tells):
-            found.setdefault(told.person, told)
-            channels.setdefault(told.person, {}).update(dict.fromkeys(rung.channels))
-    return [(told, tuple(channels[person])) for person, told in found.items()]
+        for recipient in people_of(positions, ownership, level.tells):
+            recipients.setdefault(recipient.person, recipient)
+            channels.setdefault(recipient.person, {}).update(dict.fromkeys(level.channels))
+    return [(recipient, tuple(channels[person])) for person, recipient in recipients.items()]
 
 
 def _speaks(until: Until, ownership: Ownership) -> bool:
@@ -252,21 +263,21 @@ def _kind(days: int, part: str) -> MessageKind:
     return MessageKind.OVERDUE if part == Audience.OWNER else MessageKind.OVERDUE_BELOW
 
 
-def _facts(clock: Row[Any], planned: Planned, days_off: DaysOff, now: dt.datetime) -> dict[str, object]:
-    away = days_off.between(day_of(now), day_of(late_from(clock.due, clock.started_at)))
+def _facts(deadline: Row[Any], planned: Planned, days_off: DaysOff, now: dt.datetime) -> dict[str, object]:
+    days_left = days_off.between(day_of(now), day_of(late_from(deadline.due, deadline.started_at)))
     return {
-        "clock": clock.id,
-        "task_id": str(clock.task_id),
-        "name": clock.name,
-        "process_id": clock.process_id,
-        "element_id": clock.element_id,
-        "business_key": clock.business_key,
-        "unit": clock.unit,
-        "due": clock.due.isoformat(),
+        "clock": deadline.id,
+        "task_id": str(deadline.task_id),
+        "name": deadline.name,
+        "process_id": deadline.process_id,
+        "element_id": deadline.element_id,
+        "business_key": deadline.business_key,
+        "unit": deadline.unit,
+        "due": deadline.due.isoformat(),
         "rung": planned.step.days,
-        "working_days_late": -away if now > clock.due else 0,
-        "working_days_left": away if now <= clock.due else 0,
-        "came_late": came_late(clock.due, clock.started_at),
-        "assignee": clock.assignee,
+        "working_days_late": -days_left if now > deadline.due else 0,
+        "working_days_left": days_left if now <= deadline.due else 0,
+        "came_late": came_late(deadline.due, deadline.started_at),
+        "assignee": deadline.assignee,
         "late_seconds": int((now - planned.at).total_seconds()),
     }

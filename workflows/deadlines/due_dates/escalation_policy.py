@@ -1,7 +1,7 @@
-"""A ladder of reminders and escalation, as data: how many working days from the due day, to whom, by what, how often.
+"""Escalation policies as data: when to notify whom, through which channels, and how often.
 
-Rungs stand on working days at the hour when offices open. What is planned of a ladder is worked out by pure functions,
-so that the worker, the page that shows tomorrow and the tests ask the same ones.
+Levels fire on working days, at the hour when offices open. Planning uses pure functions, so that the worker, the
+forecast page and the tests share the same code.
 """
 
 from __future__ import annotations
@@ -17,36 +17,36 @@ from typing import Any, Final
 from workflows.core.calendar import DaysOff, day_of
 
 FURTHEST: Final = 250
-"""Working days between the due day and its furthest rung: about a year."""
+"""The maximum number of working days between a due date and a level, which is about a year."""
 MOST_RUNGS: Final = 20
 MOST_TIMES: Final = 60
 
 
 ROLE: Final = "role:"
-"""Begins an audience that is a role of the task's unit, or of the province, cluster or nation around it."""
+"""The prefix of an audience that is a role in the task's unit, or in its province, cluster or nation."""
 POSITION: Final = "position:"
-"""Begins an audience that is one position, wherever the task is: `position:central_team@TH`."""
+"""The prefix of an audience that is a fixed position, such as `position:central_team@TH`."""
 
 
 class Until(StrEnum):
-    """What ends a rung before it has spoken as often as it may; a task that is done ends them all."""
+    """The event that stops a level's repetitions early. Completing the task stops all levels."""
 
     DONE = "done"
-    TAKEN = "taken"  # somebody has the task
+    TAKEN = "taken"  # Somebody has claimed the task.
 
 
 class Deed(StrEnum):
-    """What a rung does beside telling people."""
+    """The actions that an escalation level can take besides notifying people."""
 
-    PRIORITY = "priority"  # raises the task's priority to a number
-    RELEASE = "release"  # gives the task back to its group
-    OFFER = "offer"  # lets the holders of a further audience take the task
-    ESCALATION = "escalation"  # throws a BPMN escalation with a code from the task into its run
+    PRIORITY = "priority"  # Raises the task's priority to a number.
+    RELEASE = "release"  # Releases the task to its group.
+    OFFER = "offer"  # Offers the task to another audience as well.
+    ESCALATION = "escalation"  # Throws a BPMN escalation with a code from the task into its instance.
 
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """A deed with what it needs: a number, an audience or a code."""
+    """An escalation action with its argument: a priority, an audience or a code."""
 
     deed: Deed
     value: str = ""
@@ -54,26 +54,26 @@ class Act:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rung:
-    """One step of a ladder."""
+    """One level of an escalation policy."""
 
     days: int
-    """Working days after the due day; before it, where negative."""
+    """The working days after the due date, or before it if negative."""
     tells: tuple[str, ...] = ()
     """Audiences: `owner`, `group`, `superior`, `second_superior`, `role:…`, `position:…`."""
     channels: tuple[str, ...] = ()
-    """By which ways beside the application; none are each person's own choice."""
+    """The channels to use besides the application. If empty, each person's preferences apply."""
     every: int = 0
-    """Working days after which it speaks again; 0 for once."""
+    """The working days between repetitions, or 0 to fire once."""
     times: int = 1
-    """How often it speaks at most."""
+    """The maximum number of times that the level fires."""
     until: Until = Until.DONE
     acts: tuple[Act, ...] = ()
-    """Done when it speaks for the first time."""
+    """The actions to perform when the level first fires."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """All that a ladder says so many working days from the due day: rungs, each with how often it has spoken before."""
+    """The levels that fire `days` working days from the due date, each with its count of earlier firings."""
 
     days: int
     rungs: tuple[tuple[Rung, int], ...]
@@ -81,7 +81,7 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class Planned:
-    """A step of a clock with the moment at which it is to be climbed, in UTC."""
+    """An escalation step with the moment, in UTC, at which it fires for a deadline."""
 
     step: Step
     at: dt.datetime
@@ -89,72 +89,72 @@ class Planned:
 
 @dataclass(frozen=True, slots=True)
 class Ladder:
-    """A version of a named ladder."""
+    """A version of a named escalation policy. `rungs` are its levels."""
 
     name: str
     title: str
     rungs: tuple[Rung, ...]
     version: int = 0
-    """0 is the one that is shipped."""
+    """Version 0 is the shipped policy."""
     steps: tuple[Step, ...] = field(init=False, compare=False)
 
     def __post_init__(self) -> None:
         by_day: dict[int, list[tuple[Rung, int]]] = {}
-        for rung in self.rungs:
-            for time in range(rung.times if rung.every else 1):
-                by_day.setdefault(rung.days + time * rung.every, []).append((rung, time))
+        for level in self.rungs:
+            for repetition in range(level.times if level.every else 1):
+                by_day.setdefault(level.days + repetition * level.every, []).append((level, repetition))
         object.__setattr__(self, "steps", tuple(Step(days, tuple(by_day[days])) for days in sorted(by_day)))
 
 
-@lru_cache(4_096)  # on a morning thousands of clocks ask for the same few
+@lru_cache(4_096)  # Each morning, thousands of deadlines need the same few results.
 def moment_of_rung(days: int, due: dt.datetime, days_off: DaysOff) -> dt.datetime:
-    """Return when a rung of a clock stands, in UTC: counted from the due day, or the last working day before it."""
+    """Return when a level fires, in UTC, counted from the last working day on or before the due date."""
     return days_off.opening(days_off.shift(days_off.last_working(day_of(due)), days))
 
 
 def next_step(
     steps: Iterable[Step], due: dt.datetime, days_off: DaysOff, *, climbed: int | None, since: dt.datetime
 ) -> Planned | None:
-    """Return what a ladder does next, None when it is over; it may have passed already: then it is caught up with.
+    """Return a policy's next step, or None if none is left. A step whose time has passed is still returned.
 
     Args:
-        steps: Of the ladder, in order.
-        due: The clock's due date.
-        days_off: Of its area.
-        climbed: The step that was climbed last for this due date.
-        since: When the clock got this due date and ladder. Of the steps that lay behind it then only the newest is
-            climbed, at once: who gets a task that is late already is told that, and nothing of what would have been.
+        steps: The policy's steps, in order.
+        due: The due date.
+        days_off: The holidays of the deadline's area.
+        climbed: The `days` of the last step that fired for this due date.
+        since: When the deadline got this due date and policy. Of the steps that had passed by then, only the latest
+            fires, immediately. A user who gets an overdue task therefore gets one notification, not all earlier ones.
     """
     newest: Planned | None = None
     for step in steps:
         if climbed is not None and step.days <= climbed:
             continue
-        at = moment_of_rung(step.days, due, days_off)
-        if at > since:
-            return newest or Planned(step, at)
+        moment = moment_of_rung(step.days, due, days_off)
+        if moment > since:
+            return newest or Planned(step, moment)
         newest = Planned(step, since)
     return newest
 
 
-def written(rungs: Iterable[Rung]) -> str:
-    """Return rungs as they are stored."""
+def written(levels: Iterable[Rung]) -> str:
+    """Return escalation levels as the JSON that is stored."""
     rows = [
         {
-            "days": rung.days,
-            "tells": list(rung.tells),
-            "channels": list(rung.channels),
-            "every": rung.every,
-            "times": rung.times,
-            "until": str(rung.until),
-            "acts": [[str(act.deed), act.value] for act in rung.acts],
+            "days": level.days,
+            "tells": list(level.tells),
+            "channels": list(level.channels),
+            "every": level.every,
+            "times": level.times,
+            "until": str(level.until),
+            "acts": [[str(action.deed), action.value] for action in level.acts],
         }
-        for rung in rungs
+        for level in levels
     ]
     return json.dumps(rows, ensure_ascii=False, separators=(",", ":"))
 
 
 def read_rungs(stored: str) -> tuple[Rung, ...]:
-    """Return stored rungs."""
+    """Parse the stored JSON of escalation levels."""
     return tuple(_rung(row) for row in json.loads(stored))
 
 
@@ -166,5 +166,5 @@ def _rung(row: Mapping[str, Any]) -> Rung:
         every=row["every"],
         times=row["times"],
         until=Until(row["until"]),
-        acts=tuple(Act(Deed(deed), value) for deed, value in row["acts"]),
+        acts=tuple(Act(Deed(kind), value) for kind, value in row["acts"]),
     )

@@ -1,4 +1,4 @@
-"""Changes of the ladders: a new version of one, or for whom it is; each with who, when and why, and nothing is lost."""
+"""Saves and assigns escalation policies. Every change is kept, with its author, time and reason."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(4921830056113)")
 _NAME: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
 _CODE: Final = re.compile(r"\S{1,100}")
 _C: Final = Clock.__table__.c
-_OPEN: Final = text("ended_at IS NULL")  # as the partial index says it
+_OPEN: Final = text("ended_at IS NULL")  # Written exactly as in the partial index.
 _LOOK_AGAIN: Final = (
     update(Clock)
     .where(
@@ -52,7 +52,8 @@ _LOOK_AGAIN: Final = (
         _C.state == ClockState.RUNNING,
     )
     .values(
-        # What is overdue already, because no worker ran, is still told; of what is new only the newest.
+        # Levels that are overdue because no worker ran still fire. Of the new policy's past levels, only the latest
+        # does.
         laddered_since=case((_C.next_at <= bindparam("now"), _C.laddered_since), else_=bindparam("now")),
         next_at=bindparam("now"),
     )
@@ -62,10 +63,10 @@ _LOOK_AGAIN: Final = (
 def save_ladder(
     session: Session, name: str, title: str, rungs: Sequence[Rung], *, actor: Actor, reason: str, now: dt.datetime
 ) -> int:
-    """Write a new version of a ladder, or a new ladder; returns its number. Open clocks follow it from now on.
+    """Save a new policy or a new version of one, and return its number. Open deadlines follow it at once.
 
     Raises:
-        LadderRefused: It has no name, title or reason, or a rung that says nothing or cannot be climbed.
+        LadderRefused: The name, title or reason is missing or invalid, or a level is empty or invalid.
     """
     if not _NAME.fullmatch(name):
         raise LadderRefused(f"Expected a name of small letters, digits and hyphens, but got {name!r}.", why="name")
@@ -77,7 +78,7 @@ def save_ladder(
     before, revision = _revise(session, actor, reason, now)
     newest = session.scalar(select(func.max(LadderVersion.version)).where(LadderVersion.name == name))
     version = (newest or 0) + 1
-    ordered = sorted(rungs, key=lambda rung: rung.days)
+    ordered = sorted(rungs, key=lambda level: level.days)
     session.add(
         LadderVersion(revision_id=revision, name=name, version=version, title=title.strip(), rungs=written(ordered))
     )
@@ -86,10 +87,12 @@ def save_ladder(
 
 
 def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reason: str, now: dt.datetime) -> None:
-    """Say which ladder a process, step or role has; an empty one takes that back. Open clocks follow from now on.
+    """Assign a policy to a process, step or role. Open deadlines follow it at once.
+
+    An empty name removes the assignment.
 
     Raises:
-        LadderRefused: There is no such ladder, it is for nothing in particular, or no reason is given.
+        LadderRefused: The policy does not exist, the assignment has no valid target, or the reason is missing.
     """
     if ladder and ladder not in read_ladders(session).ladders:
         raise LadderRefused(f"Expected a ladder that exists, but {ladder!r} is none.", why="ladder")
@@ -109,16 +112,21 @@ def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reas
 
 
 def open_steps(session: Session) -> list[tuple[str, str, str, str]]:
-    """Return of which steps clocks are open: process, step, role, and the ladder that the diagram names."""
+    """Return the steps with open deadlines, as process, element, role and the policy the diagram names."""
     kinds = select(_C.process_id, _C.element_id, _C.role, _C.ladder).where(_OPEN).distinct()
-    return [(process, element, role, named) for process, element, role, named in session.execute(kinds)]
+    return [
+        (process, element, role, diagram_policy) for process, element, role, diagram_policy in session.execute(kinds)
+    ]
 
 
 def removes_reminders(before: Ladder | None, after: Ladder) -> bool:
-    """Tell whether somebody loses a reminder, also by fewer repetitions or an earlier end."""
-    kept = _reminders(after)
-    had = _reminders(before) if before is not None else set()
-    return any(kept.isdisjoint({(days, whom, until), (days, whom, Until.DONE)}) for days, whom, until in had)
+    """Return whether anybody loses a reminder, including through fewer repetitions or an earlier end."""
+    new_reminders = _reminders(after)
+    old_reminders = _reminders(before) if before is not None else set()
+    return any(
+        new_reminders.isdisjoint({(days, audience, until), (days, audience, Until.DONE)})
+        for days, audience, until in old_reminders
+    )
 
 
 def replaced_by(session: Session, use: Use, name: str) -> list[tuple[Ladder, Ladder]]:
@@ -126,21 +134,28 @@ def replaced_by(session: Session, use: Use, name: str) -> list[tuple[Ladder, Lad
 
     The role of a step is known from its open tasks. Without any, every role is considered.
     """
-    book = read_ladders(session)
-    after, steps = Book(book.ladders, {**book.uses, use: name}), open_steps(session)
+    policies = read_ladders(session)
+    after, steps = Book(policies.ladders, {**policies.uses, use: name}), open_steps(session)
     if not any((process, element) == (use.process_id, use.element_id) for process, element, *_rest in steps):
         steps += [
-            (use.process_id or one.process_id, use.element_id, use.role or one.role, "") for one in (use, *book.uses)
+            (use.process_id or other.process_id, use.element_id, use.role or other.role, "")
+            for other in (use, *policies.uses)
         ]
-    names = {(book.ladder_for(*step).name, after.ladder_for(*step).name) for step in steps}
-    return [(book.ladders[old], book.ladders[new]) for old, new in sorted(names) if old != new]
+    names = {(policies.ladder_for(*step).name, after.ladder_for(*step).name) for step in steps}
+    return [(policies.ladders[old], policies.ladders[new]) for old, new in sorted(names) if old != new]
 
 
-def _reminders(ladder: Ladder) -> set[tuple[int, str, Until]]:
-    return {(step.days, whom, rung.until) for step in ladder.steps for rung, _time in step.rungs for whom in rung.tells}
+def _reminders(policy: Ladder) -> set[tuple[int, str, Until]]:
+    return {
+        (step.days, audience, level.until)
+        for step in policy.steps
+        for level, _repetition in step.rungs
+        for audience in level.tells
+    }
 
 
 def _revise(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tuple[Book, int]:
+    """Lock the policies and record a revision. Return the policies before the change, and the revision ID."""
     if not reason.strip():
         raise LadderRefused("Expected a reason for the change, but there is none.", why="reason")
     if session.connection().dialect.name == "postgresql":  # on SQLite a writer has the database to itself
@@ -156,50 +171,50 @@ def _revise(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tu
 
 
 def _follow(session: Session, before: Book, now: dt.datetime) -> None:
-    """Let the worker look at the open clocks whose ladder is another now."""
+    """Make the worker replan the open deadlines whose policy has changed."""
     session.flush()
     forget(session)
     after = read_ladders(session)
     changed = [
-        {"of_process": process, "of_element": element, "of_role": role, "named": named, "now": now}
-        for process, element, role, named in open_steps(session)
-        if before.ladder_for(process, element, role, named).rungs
-        != after.ladder_for(process, element, role, named).rungs
+        {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy, "now": now}
+        for process, element, role, diagram_policy in open_steps(session)
+        if before.ladder_for(process, element, role, diagram_policy).rungs
+        != after.ladder_for(process, element, role, diagram_policy).rungs
     ]
     if changed:
         session.connection().execute(_LOOK_AGAIN, changed)
 
 
-def check_rungs(rungs: Sequence[Rung]) -> None:
+def check_rungs(levels: Sequence[Rung]) -> None:
     """Raise `LadderRefused` unless all escalation levels are valid."""
-    if len(rungs) > MOST_RUNGS:
-        raise LadderRefused(f"Expected at most {MOST_RUNGS} rungs, but got {len(rungs)}.", why="many")
-    for number, rung in enumerate(rungs, 1):
-        why = next(_wrong(rung), None)
-        if why is not None:
+    if len(levels) > MOST_RUNGS:
+        raise LadderRefused(f"Expected at most {MOST_RUNGS} rungs, but got {len(levels)}.", why="many")
+    for number, level in enumerate(levels, 1):
+        problem = next(_wrong(level), None)
+        if problem is not None:
             raise LadderRefused(
-                f"Expected a rung that can be climbed, but the {number}. has {why}.", why=why, rung=number
+                f"Expected a rung that can be climbed, but the {number}. has {problem}.", why=problem, rung=number
             )
 
 
-def _wrong(rung: Rung) -> Iterator[str]:
-    last = rung.days + rung.every * (rung.times - 1)
-    if not -FURTHEST <= rung.days <= last <= FURTHEST or rung.every < 0:
+def _wrong(level: Rung) -> Iterator[str]:
+    last = level.days + level.every * (level.times - 1)
+    if not -FURTHEST <= level.days <= last <= FURTHEST or level.every < 0:
         yield "days"
-    if not 1 <= rung.times <= MOST_TIMES or (rung.times > 1 and not rung.every):
+    if not 1 <= level.times <= MOST_TIMES or (level.times > 1 and not level.every):
         yield "times"
-    if not rung.tells and not rung.acts:
+    if not level.tells and not level.acts:
         yield "silent"
-    if not all(is_audience(told) for told in rung.tells):
+    if not all(is_audience(audience) for audience in level.tells):
         yield "audience"
-    if not set(rung.channels) <= {str(channel) for channel in Channel}:
+    if not set(level.channels) <= {str(channel) for channel in Channel}:
         yield "channel"
-    if not all(_is_act(act) for act in rung.acts):
+    if not all(_is_act(action) for action in level.acts):
         yield "act"
 
 
 def is_audience(code: str) -> bool:
-    """Tell whether a code names somebody whom a ladder can tell."""
+    """Return whether a code names an audience that a policy can notify."""
     if code.startswith(ROLE):
         return find_role(code.removeprefix(ROLE)) is not None
     if code.startswith(POSITION):
@@ -208,9 +223,9 @@ def is_audience(code: str) -> bool:
     return code in set(Audience)
 
 
-def _is_act(act: Act) -> bool:
-    if act.deed is Deed.PRIORITY:
-        return act.value.isascii() and act.value.isdecimal() and int(act.value) <= HIGHEST_PRIORITY
-    if act.deed is Deed.OFFER:
-        return is_audience(act.value) and act.value not in {Audience.OWNER, Audience.GROUP}
-    return act.deed is Deed.RELEASE or bool(_CODE.fullmatch(act.value))
+def _is_act(action: Act) -> bool:
+    if action.deed is Deed.PRIORITY:
+        return action.value.isascii() and action.value.isdecimal() and int(action.value) <= HIGHEST_PRIORITY
+    if action.deed is Deed.OFFER:
+        return is_audience(action.value) and action.value not in {Audience.OWNER, Audience.GROUP}
+    return action.deed is Deed.RELEASE or bool(_CODE.fullmatch(action.value))

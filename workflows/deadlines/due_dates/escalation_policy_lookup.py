@@ -1,7 +1,9 @@
-"""Which ladder a clock has: read as one book, which costs one small question a transaction while it does not change.
+"""Finds the escalation policy of a deadline.
 
-The most particular answer counts: the step's own, the one that the diagram names, the role's in the process, the
-process's, the role's, and the default.
+All policies are loaded together and cached. While they are unchanged, a transaction needs only one small query.
+
+The most specific policy applies: the step's own, the one that the diagram names, the role's within the process, the
+process's, the role's, and finally the default.
 """
 
 from __future__ import annotations
@@ -24,7 +26,7 @@ _IN_SESSION: Final = "workflows.deadlines.due_dates.escalation_policy_lookup"
 
 @dataclass(frozen=True, slots=True)
 class Use:
-    """For whom a ladder is; an empty part means any."""
+    """The process, step and role to which a policy is assigned. An empty field matches any."""
 
     process_id: str = ""
     element_id: str = ""
@@ -33,13 +35,13 @@ class Use:
 
 @dataclass(frozen=True, slots=True)
 class Book:
-    """All ladders in force, and for whom each is."""
+    """All escalation policies in force by name (`ladders`), and their assignments (`uses`)."""
 
     ladders: Mapping[str, Ladder]
     uses: Mapping[Use, str]
 
     def ladder_for(self, process_id: str, element_id: str, role: str, named: str = "") -> Ladder:
-        """Return the ladder of a step; `named` is the one that its diagram names."""
+        """Return the policy of a step. `named` is the policy that its diagram names."""
         for name in self._names(process_id, element_id, role, named):
             if name in self.ladders:
                 return self.ladders[name]
@@ -56,41 +58,41 @@ class Book:
 
 SHIPPED: Final = Book(
     LADDERS,
-    {Use(role=role): name for role, name in FOR_ROLES.items()} | {Use(*one): name for one, name in FOR_STEPS.items()},
+    {Use(role=role): name for role, name in FOR_ROLES.items()} | {Use(*step): name for step, name in FOR_STEPS.items()},
 )
 
 _NEWEST: Final = Prepared(select(LadderRevision.stamp).order_by(LadderRevision.id.desc()).limit(1))
 
 
 def read_ladders(session: Session) -> Book:
-    """Return the ladders in force; the shipped ones before any was changed."""
+    """Return the policies in force, which are the shipped ones until somebody changes them."""
     transaction = session.get_transaction()
-    asked = session.info.get(_IN_SESSION)
-    if asked is not None and transaction is not None and asked[0] is transaction:
-        found: Book = asked[1]
-        return found
+    cached = session.info.get(_IN_SESSION)
+    if cached is not None and transaction is not None and cached[0] is transaction:
+        cached_policies: Book = cached[1]
+        return cached_policies
     stamp = _NEWEST.scalar(session.connection(), {})
-    book = SHIPPED if stamp is None else _loaded.get(stamp)
-    if book is None:
-        book = _read(session)
-        _loaded.put(stamp, book)
-    session.info[_IN_SESSION] = (session.get_transaction(), book)
-    return book
+    policies = SHIPPED if stamp is None else _loaded.get(stamp)
+    if policies is None:
+        policies = _read(session)
+        _loaded.put(stamp, policies)
+    session.info[_IN_SESSION] = (session.get_transaction(), policies)
+    return policies
 
 
 def forget(session: Session) -> None:
-    """Ask again in this transaction: the ladders were changed in it."""
+    """Clear the transaction's cached policies, after they were changed in it."""
     session.info.pop(_IN_SESSION, None)
 
 
 def _read(session: Session) -> Book:
-    ladders, uses = dict(SHIPPED.ladders), dict(SHIPPED.uses)
+    policies, uses = dict(SHIPPED.ladders), dict(SHIPPED.uses)
     for row in session.execute(select(LadderVersion.__table__).order_by(LadderVersion.id)):
-        ladders[row.name] = Ladder(row.name, row.title, read_rungs(row.rungs), row.version)
+        policies[row.name] = Ladder(row.name, row.title, read_rungs(row.rungs), row.version)
     for row in session.execute(select(LadderUse.__table__).order_by(LadderUse.id)):
         uses[Use(row.process_id, row.element_id, row.role)] = row.ladder
-    return Book(ladders, {use: name for use, name in uses.items() if name})
+    return Book(policies, {use: name for use, name in uses.items() if name})
 
 
 _loaded: Final = Cache[str, Book](_KEPT)
-"""Books by the stamp of their revision, which identifies their content in any database."""
+"""The policies by the stamp of their revision, which identifies their content in any database."""

@@ -1,4 +1,4 @@
-"""Finds the people whom a rung of the ladder tells, each once, with the part in which they are told."""
+"""Finds the recipients of an escalation level, each once, with the capacity in which they are notified."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from workflows.organization.directory.position_holders import Remembered
 
 _PARTS: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
 _LEVELS: Final = {Audience.GROUP: 0, **{part: level for level, part in enumerate(_PARTS)}}
-_HIGHEST: Final = 10  # no chain of positions is longer; one that is goes in a circle
+_HIGHEST: Final = 10  # A longer chain of superiors must be a cycle.
 
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """A person to tell: in which part, and as a holder of which group (empty for who has the task)."""
+    """A person to notify. `part` is their audience, and `group` their position, empty for the assignee."""
 
     person: str
     part: str
@@ -28,7 +28,7 @@ class Told:
 
 @dataclass(frozen=True, slots=True)
 class Ownership:
-    """Whose task it is: who has it, else who may take it."""
+    """A task's assignee, and the users and groups that may claim it."""
 
     assignee: str | None
     users: Sequence[str]
@@ -36,23 +36,23 @@ class Ownership:
     unit: str
 
 
-def ownership_of(clock: Row[Any]) -> Ownership:
-    """Return whose task a clock's row is about."""
-    return Ownership(clock.assignee, _split(clock.users), _split(clock.groups), clock.unit)
+def ownership_of(deadline: Row[Any]) -> Ownership:
+    """Return the ownership of the task that a deadline row belongs to."""
+    return Ownership(deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit)
 
 
-def groups_of_all(clocks: Iterable[Row[Any]]) -> set[str]:
-    """Return the groups that may take the tasks of clocks."""
-    return {group for groups in {clock.groups for clock in clocks} for group in _split(groups)}
+def groups_of_all(deadlines: Iterable[Row[Any]]) -> set[str]:
+    """Return the candidate groups of all the deadlines' tasks."""
+    return {group for groups in {deadline.groups for deadline in deadlines} for group in _split(groups)}
 
 
 def people_of(positions: Remembered, ownership: Ownership, audiences: Iterable[str]) -> list[Told]:
-    """Return whom to tell; a position that nobody holds is answered for by the one above it."""
-    found: dict[str, Told] = {}
+    """Return the people to notify. A vacant position is replaced by the position above it."""
+    recipients: dict[str, Told] = {}
     for audience in audiences:
-        for told in _of_audience(positions, ownership, audience):
-            found.setdefault(told.person, told)
-    return list(found.values())
+        for recipient in _of_audience(positions, ownership, audience):
+            recipients.setdefault(recipient.person, recipient)
+    return list(recipients.values())
 
 
 def groups_of(positions: Remembered, ownership: Ownership, audience: str) -> list[str]:
@@ -60,8 +60,8 @@ def groups_of(positions: Remembered, ownership: Ownership, audience: str) -> lis
     if audience.startswith(POSITION):
         return [audience.removeprefix(POSITION)]
     if audience.startswith(ROLE):
-        found = positions.near(audience.removeprefix(ROLE), ownership.unit)
-        return [found] if found is not None else []
+        position = positions.near(audience.removeprefix(ROLE), ownership.unit)
+        return [position] if position is not None else []
     level = _LEVELS[Audience(audience)]
     chains = (list(_chain(positions, group)) for group in ownership.groups)
     return list(dict.fromkeys(chain[level] for chain in chains if len(chain) > level))
@@ -84,6 +84,7 @@ def _of_audience(positions: Remembered, ownership: Ownership, audience: str) -> 
 
 
 def _held(positions: Remembered, group: str, level: int, part: str = "") -> Iterator[Told]:
+    """Yield the holders of the first filled position that is at least `level` ranks above a group."""
     for height, above in enumerate(_chain(positions, group)):
         holders = positions.holders_of(above) if height >= level else ()
         if holders:

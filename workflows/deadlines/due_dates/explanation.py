@@ -1,4 +1,4 @@
-"""Explains how a period is counted for an area, day off by day off: behind `saanphaen clocks explain` and pages."""
+"""Explains the calculation of a period, with each skipped day, for pages and `saanphaen clocks explain`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from workflows.organization.geography import areas_of_place
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Explanation:
-    """A counted period: its sum, line by line."""
+    """The calculation of a period, with its result and the days that were skipped."""
 
     start: dt.date
     days: int
@@ -22,14 +22,14 @@ class Explanation:
     area: str
     due: dt.date
     counted: int
-    """Days counted towards the period, without sign: as many as were asked for."""
+    """The number of days counted towards the period, without a sign."""
     skipped: tuple[DayOff, ...]
-    """Days off that were passed over, or across which the end ran, in the order of counting."""
+    """The non-working days that were skipped or that moved the end, in the order of counting."""
     provisional: bool
-    """Whether it reaches beyond the days for which holidays are announced."""
+    """Whether the period extends beyond the dates for which holidays have been announced."""
 
     def as_json(self) -> dict[str, object]:
-        """Return it for machines: due date, counted days, skipped days with their names and sources."""
+        """Return the due date, the counted days and the skipped days with their names and sources, for JSON."""
         return {
             "due": self.due.isoformat(),
             "counted": self.counted,
@@ -38,19 +38,19 @@ class Explanation:
 
 
 def explain(session: Session | None, start: dt.date, days: int, unit: Unit | str, area: str) -> Explanation:
-    """Count a period from a day in an area and explain it; without a session by the shipped calendar.
+    """Calculate and explain a period from a day in an area.
 
     Args:
-        session: Of a database whose calendar counts, or None.
+        session: The session whose database calendar applies, or None for the shipped calendar.
         start: The day of the event; it is not counted.
-        days: How many, backwards where negative.
+        days: The length of the period. A negative length counts backwards.
         unit: `working`, `calendar`, `months` or `years`.
         area: A province (`TH-50`), Bangkok (`TH-10`), region (`NORTH`), cluster (`NU1`) or the nation (`TH`).
 
     Raises:
         UnknownUnit: No area has this code.
-        UnitRefused: The period is in none of these.
-        PeriodTooLong: It reaches further than a hundred years.
+        UnitRefused: The unit is none of those listed.
+        PeriodTooLong: The period exceeds a hundred years.
     """
     try:
         counted_in = Unit(unit)
@@ -64,15 +64,15 @@ def explain(session: Session | None, start: dt.date, days: int, unit: Unit | str
 
 
 def counted(calendar: Calendar, start: dt.date, days: int, unit: Unit, area: str) -> Explanation:
-    """Count a period by a calendar and explain it."""
-    found = count(start, days, unit, calendar.days_off)
+    """Calculate and explain a period with a given calendar."""
+    calculation = count(start, days, unit, calendar.days_off)
     return Explanation(
         start=start,
         days=days,
         unit=unit,
         area=area,
-        due=found.due,
-        counted=found.counted,
-        skipped=found.skipped,
-        provisional=calendar.not_announced(start, found.due),
+        due=calculation.due,
+        counted=calculation.counted,
+        skipped=calculation.skipped,
+        provisional=calendar.not_announced(start, calculation.due),
     )

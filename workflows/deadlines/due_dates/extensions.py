@@ -1,6 +1,6 @@
-"""Orders that change a clock: it is extended, paused or goes on; also after its due date, or when the task is done.
+"""Official orders that extend, pause or resume a deadline. An extension can also be retroactive.
 
-The task's own due date follows in the same transaction, and with it the timers of the diagram that stand for it.
+The task's due date changes in the same transaction, and so do the diagram's timers that depend on it.
 """
 
 from __future__ import annotations
@@ -40,11 +40,11 @@ if TYPE_CHECKING:
 
 _C: Final = Clock.__table__.c
 FURTHEST: Final = dt.timedelta(days=3_652)
-"""How far one order can extend a clock: about ten years. What lies further is a year that was mistyped."""
+"""The longest extension by one order, about ten years. Anything longer is taken for a mistyped year."""
 
 
 class OrderKind(StrEnum):
-    """What an order does to a clock."""
+    """The effect of an order on a deadline."""
 
     EXTEND = "extend"
     PAUSE = "pause"
@@ -53,7 +53,7 @@ class OrderKind(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Order:
-    """An order as it was written: what says so, who decided it, and why."""
+    """An official order: its number and date, who issued it, and why."""
 
     number: str
     dated: dt.date
@@ -62,104 +62,107 @@ class Order:
 
     @property
     def ref(self) -> str:
-        """How the histories name it."""
+        """The reference by which histories cite the order."""
         return f"{self.authority} {self.number}"
 
 
 class Orders:
-    """What orders do to the clocks of tasks; whoever may move a due date may record one."""
+    """Applies orders to the deadlines of tasks. Anybody who may change a due date may record an order."""
 
     def __init__(self, areas_of: AreasOf) -> None:
         self._areas_of = areas_of
 
     def extend(self, uow: UnitOfWork, task_id: str, order: Order, due: dt.date) -> None:
-        """Let a clock run until the end of another day.
+        """Extend a deadline to the end of a later day.
 
-        A task that was done late is on time when it was done by the new due date.
+        A task that was completed late counts as on time if it was completed by the new due date.
 
         Raises:
-            OrderRefused: There is no such clock, it is paused or cancelled, the day is no later one, or the order lacks
-                something.
+            OrderRefused: The deadline is missing, paused or cancelled, the day is not later or is too far away, or the
+                order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        clock = _lock(uow, task_id, order)
-        moment = self._calendar(uow.session, clock).due_moment(due)
-        if clock.state in {ClockState.PAUSED, ClockState.CANCELLED}:
-            raise OrderRefused(f"Expected a clock that runs or has ended, but it is {clock.state}.", why=clock.state)
-        if moment <= clock.due:
-            raise OrderRefused(f"Expected a day after {day_of(clock.due)}, but got {due}.", why="due")
-        if due > (last := day_of(clock.due + FURTHEST)):
+        deadline = _lock(uow, task_id, order)
+        moment = self._calendar(uow.session, deadline).due_moment(due)
+        if deadline.state in {ClockState.PAUSED, ClockState.CANCELLED}:
+            raise OrderRefused(
+                f"Expected a clock that runs or has ended, but it is {deadline.state}.", why=deadline.state
+            )
+        if moment <= deadline.due:
+            raise OrderRefused(f"Expected a day after {day_of(deadline.due)}, but got {due}.", why="due")
+        if due > (last := day_of(deadline.due + FURTHEST)):
             raise OrderRefused(f"Expected a day up to {last}, but got {due}.", why="far")
-        _keep(uow, clock, OrderKind.EXTEND, order, due=moment)
-        if clock.ended_at is None:
+        _keep(uow, deadline, OrderKind.EXTEND, order, due=moment)
+        if deadline.ended_at is None:
             uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref)
             return
         uow.tasks.check("set_due", uow.tasks.get(task_id))
-        late = self._late(uow.session, clock, moment)
-        state = ClockState.MISSED if late else ClockState.MET
-        _write(uow, clock, ClockEventKind.MOVED, order, due=moment, state=state, working_days_late=late)
+        days_late = self._late(uow.session, deadline, moment)
+        state = ClockState.MISSED if days_late else ClockState.MET
+        _write(uow, deadline, ClockEventKind.MOVED, order, due=moment, state=state, working_days_late=days_late)
 
     def pause(self, uow: UnitOfWork, task_id: str, order: Order) -> None:
-        """Let a clock stand still from today on; until it goes on, nobody is late and nobody is reminded.
+        """Pause a deadline from today. Until it is resumed, nobody is late and nobody is reminded.
 
         Raises:
-            OrderRefused: There is no such clock, it does not run, or the order lacks something.
+            OrderRefused: The deadline is missing or not running, or the order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        clock = _lock(uow, task_id, order)
-        if clock.state != ClockState.RUNNING:
-            raise OrderRefused(f"Expected a clock that runs, but it is {clock.state}.", why=clock.state)
-        _keep(uow, clock, OrderKind.PAUSE, order, due=None)
-        today, calendar = day_of(uow.now), self._calendar(uow.session, clock)
-        still = {"state": str(ClockState.PAUSED), "paused_on": today, "next_rung": None, "next_at": None}
-        left = str(_left(clock, today, calendar))  # days off that are announced meanwhile take nothing of it
-        _write(uow, clock, ClockEventKind.PAUSED, order, **still, period=left, period_from=None)
+        deadline = _lock(uow, task_id, order)
+        if deadline.state != ClockState.RUNNING:
+            raise OrderRefused(f"Expected a clock that runs, but it is {deadline.state}.", why=deadline.state)
+        _keep(uow, deadline, OrderKind.PAUSE, order, due=None)
+        today, calendar = day_of(uow.now), self._calendar(uow.session, deadline)
+        paused_fields = {"state": str(ClockState.PAUSED), "paused_on": today, "next_rung": None, "next_at": None}
+        # Holidays announced during the pause do not shorten this.
+        remaining = str(_left(deadline, today, calendar))
+        _write(uow, deadline, ClockEventKind.PAUSED, order, **paused_fields, period=remaining, period_from=None)
         uow.tasks.set_due(task_id, None, reason=order.reason, order_ref=order.ref)
 
     def resume(self, uow: UnitOfWork, task_id: str, order: Order) -> dt.datetime:
-        """Let a paused clock go on with the days that were left; returns the new due date.
+        """Resume a paused deadline with its remaining days, and return the new due date.
 
         Raises:
-            OrderRefused: There is no such clock, it is not paused, or the order lacks something.
+            OrderRefused: The deadline is missing or not paused, or the order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        clock = _lock(uow, task_id, order)
-        if clock.state != ClockState.PAUSED:
-            raise OrderRefused(f"Expected a paused clock, but it is {clock.state}.", why=clock.state)
-        today, calendar = day_of(uow.now), self._calendar(uow.session, clock)
-        left = read_period(clock.period) or _left(clock, clock.paused_on, calendar)
-        late = day_of(clock.due) < clock.paused_on
-        due = calendar.due_moment(go_on(today, left.number, left.unit, calendar.days_off, late=late).due)
-        _keep(uow, clock, OrderKind.RESUME, order, due=due)
+        deadline = _lock(uow, task_id, order)
+        if deadline.state != ClockState.PAUSED:
+            raise OrderRefused(f"Expected a paused clock, but it is {deadline.state}.", why=deadline.state)
+        today, calendar = day_of(uow.now), self._calendar(uow.session, deadline)
+        remaining = read_period(deadline.period) or _left(deadline, deadline.paused_on, calendar)
+        was_late = day_of(deadline.due) < deadline.paused_on
+        due = calendar.due_moment(go_on(today, remaining.number, remaining.unit, calendar.days_off, late=was_late).due)
+        _keep(uow, deadline, OrderKind.RESUME, order, due=due)
         uow.tasks.set_due(task_id, due, reason=order.reason, order_ref=order.ref)
-        if left.number > 0:  # so that the sum can be shown, and counted again when days off are announced
-            keep_counts(uow.session, [(task_id, left, today)])
+        if remaining.number > 0:  # Stored so that the date can be explained, and recalculated for new holidays.
+            keep_counts(uow.session, [(task_id, remaining, today)])
         return due
 
-    def _late(self, session: Session, clock: Row[Any], due: dt.datetime) -> int:
-        if is_in_time(clock.ended_at, due):
+    def _late(self, session: Session, deadline: Row[Any], due: dt.datetime) -> int:
+        if is_in_time(deadline.ended_at, due):
             return 0
-        since = late_from(due, clock.started_at)
-        days = self._calendar(session, clock).days_off.between(day_of(since), day_of(clock.ended_at))
-        return days if came_late(due, clock.started_at) else max(1, days)
+        since = late_from(due, deadline.started_at)
+        days = self._calendar(session, deadline).days_off.between(day_of(since), day_of(deadline.ended_at))
+        return days if came_late(due, deadline.started_at) else max(1, days)
 
-    def _calendar(self, session: Session, clock: Row[Any]) -> Calendar:
-        return read_calendar(session, self._areas_of(session, clock.unit))
+    def _calendar(self, session: Session, deadline: Row[Any]) -> Calendar:
+        return read_calendar(session, self._areas_of(session, deadline.unit))
 
 
-def _left(clock: Row[Any], paused_on: dt.date, calendar: Calendar) -> Period:
-    """Return what a clock has left after a day: working days where its rule counts those, else calendar days."""
-    rule, period, ends = read_period(clock.rule), read_period(clock.period), None
+def _left(deadline: Row[Any], paused_on: dt.date, calendar: Calendar) -> Period:
+    """Return the period that remains after a day: in working days if the rule uses those, else calendar days."""
+    rule, period, ends = read_period(deadline.rule), read_period(deadline.period), None
     unit = Unit.WORKING if rule is not None and rule.unit is Unit.WORKING else Unit.CALENDAR
-    if period is not None and period.unit is not Unit.WORKING and clock.period_from is not None:
-        ends = end_of_period(clock.period_from, period.number, period.unit)
-    return Period(days_left(day_of(clock.due), paused_on, unit, calendar.days_off, ends=ends), unit)
+    if period is not None and period.unit is not Unit.WORKING and deadline.period_from is not None:
+        ends = end_of_period(deadline.period_from, period.number, period.unit)
+    return Period(days_left(day_of(deadline.due), paused_on, unit, calendar.days_off, ends=ends), unit)
 
 
 def _lock(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:
-    lacking = next((name for name in ("number", "authority", "reason") if not getattr(order, name).strip()), None)
-    if lacking is not None:
-        raise OrderRefused(f"Expected an order with its {lacking}, but there is none.", why=lacking)
+    missing = next((name for name in ("number", "authority", "reason") if not getattr(order, name).strip()), None)
+    if missing is not None:
+        raise OrderRefused(f"Expected an order with its {missing}, but there is none.", why=missing)
     if order.dated > day_of(uow.now):
         raise OrderRefused(f"Expected an order that has been made, but it is dated {order.dated}.", why="dated")
     uow.tasks.check("set_due", uow.tasks.get(task_id))
@@ -169,21 +172,29 @@ def _lock(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:
     return row
 
 
-def _keep(uow: UnitOfWork, clock: Row[Any], kind: OrderKind, order: Order, *, due: dt.datetime | None) -> None:
-    kept = {
-        "clock_id": clock.id, "kind": str(kind), "number": order.number.strip(), "dated": order.dated,
-        "authority": order.authority.strip(), "reason": order.reason.strip(), "old_due": clock.due, "due": due,
-        "recorded_at": uow.now, "recorded_by": uow.actor.id, "capacity": uow.actor.capacity,
-    }  # fmt: skip
-    uow.session.connection().execute(insert(ClockOrder), [kept])
+def _keep(uow: UnitOfWork, deadline: Row[Any], kind: OrderKind, order: Order, *, due: dt.datetime | None) -> None:
+    row = {
+        "clock_id": deadline.id,
+        "kind": str(kind),
+        "number": order.number.strip(),
+        "dated": order.dated,
+        "authority": order.authority.strip(),
+        "reason": order.reason.strip(),
+        "old_due": deadline.due,
+        "due": due,
+        "recorded_at": uow.now,
+        "recorded_by": uow.actor.id,
+        "capacity": uow.actor.capacity,
+    }
+    uow.session.connection().execute(insert(ClockOrder), [row])
 
 
 def _write(uow: UnitOfWork, clock: Row[Any], kind: ClockEventKind, order: Order, **changes: object) -> None:
-    """Change a clock and write the line of its history that says so."""
+    """Update a deadline, unless it has changed concurrently, and add the event to its history."""
     connection = uow.session.connection()
-    as_seen = update(Clock).where(_C.id == clock.id, _C.state == clock.state, _C.due == clock.due)
-    if connection.execute(as_seen.values(**changes)).rowcount != 1:
+    if_unchanged = update(Clock).where(_C.id == clock.id, _C.state == clock.state, _C.due == clock.due)
+    if connection.execute(if_unchanged.values(**changes)).rowcount != 1:
         raise ConcurrentUpdate(task_id=str(clock.task_id))
     facts = {"old_due": clock.due, "due": changes.get("due"), "reason": order.reason, "order_ref": order.ref}
-    who = {"actor": uow.actor.id, "capacity": uow.actor.capacity}
-    connection.execute(insert(ClockEvent), [line(clock.id, kind, uow.now, **who, **facts)])
+    actor_fields = {"actor": uow.actor.id, "capacity": uow.actor.capacity}
+    connection.execute(insert(ClockEvent), [line(clock.id, kind, uow.now, **actor_fields, **facts)])

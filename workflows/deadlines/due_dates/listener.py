@@ -1,6 +1,6 @@
-"""Keeps the clocks by following the engine's events: one record for each due date, in the same transaction.
+"""Maintains one deadline record for each due date, in the same transaction as the engine's task events.
 
-Plugged in as a listener: `ClockKeeper(areas_of=…, basis_of=…)`. Each event costs one or two statements.
+`ClockKeeper` is an event listener of the engine. Each event costs one or two statements.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from workflows.deadlines.due_dates.states import DUE_GIVEN, TASK_OPENED, ClockEv
 from workflows.organization.roles import unit_of
 
 BasisOf = Callable[[str, str], str]
-"""Names the legal basis of an element in words: process key, element id; empty where there is none."""
+"""Returns the legal basis for a process key and element ID, or an empty string if there is none."""
 
 NATION: Final = "TH"
 LADDER: Final = "saanphaen:ladder"
-"""The attribute by which a diagram names the ladder of a task."""
+"""The attribute with which a diagram names a task's escalation policy."""
 BASIS: Final = "saanphaen:legalBasis"
 
 _C: Final = Clock.__table__.c
@@ -47,17 +47,17 @@ _END: Final = Prepared(
     )
     .returning(_C.id, WAS_TOLD.label("was_told"))
 )
-# A due date that was taken away and is given again makes its clock run again.
+# Setting a due date again after it was removed restarts its deadline.
 _MOVE: Final = Prepared(
     update(Clock)
     .where(_C.id == bindparam("key"))
     .values(
         state=str(ClockState.RUNNING),
         paused_on=None,
-        assignee=bindparam("person"),  # of what happened to the task meanwhile a paused clock has heard nothing
+        assignee=bindparam("person"),  # A paused deadline has missed any changes to its task.
         groups=bindparam("all_groups"),
         due=bindparam("new_due"),
-        # A date that is set is the sum of nothing; who counts it again says so after this.
+        # A date that is set counts as fixed. Code that calculated it stores the period afterwards.
         period=None,
         period_from=None,
         ended_at=None,
@@ -78,7 +78,7 @@ _STEP: Final = Prepared(
         _C.task_id == bindparam("task"), _C.ended_at.is_(None)
     )
 )
-# Of a step that begins again by a repair: its clock goes on with the new task as it is, also one that had ended.
+# When a repair restarts a step, its deadline moves unchanged to the new task, even if it had ended.
 _HAND_ON: Final = Prepared(
     update(Clock)
     .where(_C.task_id == bindparam("was"))
@@ -107,7 +107,7 @@ FinishedAt = Callable[[Session, str, dt.datetime], dt.datetime | None]
 
 
 class ClockKeeper:
-    """A listener of the engine: opens, moves and ends clocks, and keeps their history."""
+    """The engine listener that opens, moves and ends deadlines, and records their history."""
 
     def __init__(self, *, areas_of: AreasOf, basis_of: BasisOf, finished_at: FinishedAt | None = None) -> None:
         self._finished_at = finished_at
@@ -136,35 +136,40 @@ class ClockKeeper:
             _keep_up(session, event)
 
     def ask_of(self, session: Session, task_id: int) -> None:
-        """Ask whether a clock of the task stands still, before it ends (engine.AsksOfTasks)."""
+        """Prefetch a task's deadline before the task ends, to see if it is paused (`engine.AsksOfTasks`)."""
         _OLD.ahead(session.connection(), {"task": task_id})
 
     def hears_many(self, kind: type) -> bool:
-        """Tell whether many events of a kind are handled at once: due dates that move."""
+        """Return whether events of a kind are handled in bulk, which only due date changes are."""
         return kind is engine.events.TaskDueChanged
 
     def hear_many(self, session: Session, events: Sequence[engine.events.TaskDueChanged], now: dt.datetime) -> None:
-        """Let the clocks of tasks follow their due dates."""
+        """Update the deadlines of tasks whose due dates have changed."""
         moved = {int(event.task_id): event for event in events if event.due_at != event.previous_due_at}
-        found = session.connection().execute(_OLD_OF_MANY, {"tasks": list(moved)})
-        old = {row.task_id: row for row in found}
-        begins = cache(partial(self._first, session, now=now))  # hundreds of a step are due at the same moment
-        places, lines = [], []
-        for task, event in moved.items():
-            clock, due = old.get(task), event.due_at
+        rows = session.connection().execute(_OLD_OF_MANY, {"tasks": list(moved)})
+        deadlines = {row.task_id: row for row in rows}
+        # Hundreds of tasks can share a step and due date.
+        plan_first_step = cache(partial(self._first, session, now=now))
+        updates, history_rows = [], []
+        for task_id, event in moved.items():
+            deadline, due = deadlines.get(task_id), event.due_at
             if due is None:
                 self._end(session, event, ClockState.CANCELLED, now, reason=event.reason, order_ref=event.order_ref)
-            elif clock is None:
+            elif deadline is None:
                 self._open(session, event, now, started_by=DUE_GIVEN, rule=due.isoformat())
             else:
-                first = begins((event.process_id, event.element_id, event.candidate_groups), clock.ladder, due)
-                places.append(_place(clock.id, event, first, now))
-                kind = ClockEventKind.RESUMED if clock.state == ClockState.PAUSED else ClockEventKind.MOVED
-                who = {"actor": event.actor, "capacity": event.capacity}
-                why = {"reason": event.reason, "order_ref": event.order_ref}
-                lines.append(line(clock.id, kind, now, **who, old_due=clock.due, due=due, **why))
-        _MOVE.put(session.connection(), *places)
-        _TELL.put(session.connection(), *lines)
+                first_step = plan_first_step(
+                    (event.process_id, event.element_id, event.candidate_groups), deadline.ladder, due
+                )
+                updates.append(_place(deadline.id, event, first_step, now))
+                kind = ClockEventKind.RESUMED if deadline.state == ClockState.PAUSED else ClockEventKind.MOVED
+                actor_fields = {"actor": event.actor, "capacity": event.capacity}
+                reason_fields = {"reason": event.reason, "order_ref": event.order_ref}
+                history_rows.append(
+                    line(deadline.id, kind, now, **actor_fields, old_due=deadline.due, due=due, **reason_fields)
+                )
+        _MOVE.put(session.connection(), *updates)
+        _TELL.put(session.connection(), *history_rows)
 
     def _open(
         self, session: Session, event: engine.events.TaskEvent, now: dt.datetime, *, started_by: str, rule: str
@@ -174,10 +179,10 @@ class ClockKeeper:
         created = event if isinstance(event, engine.events.TaskCreated) else None
         properties = created.properties if created is not None else {}
         since = (created and created.counted_from) or now
-        named = properties.get(LADDER, "")
-        of_step = (event.process_id, event.element_id, event.candidate_groups)
-        begins = self._first(session, of_step, named, event.due_at, now)
-        clock_id = _INSERT.scalar(
+        diagram_policy = properties.get(LADDER, "")
+        step = (event.process_id, event.element_id, event.candidate_groups)
+        first_step = self._first(session, step, diagram_policy, event.due_at, now)
+        deadline_id = _INSERT.scalar(
             session.connection(),
             {
                 "task_id": int(event.task_id),
@@ -198,33 +203,35 @@ class ClockKeeper:
                 **counted_by(rule, since),
                 "state": str(ClockState.RUNNING),
                 "role": role_of(event.candidate_groups),
-                "ladder": named,
+                "ladder": diagram_policy,
                 "laddered_since": now,
-                "next_rung": begins.step.days if begins else None,
-                "next_at": begins.at if begins else None,
+                "next_rung": first_step.step.days if first_step else None,
+                "next_at": first_step.at if first_step else None,
             },
         )
-        _tell(session, clock_id, event, ClockEventKind.OPENED, now, due=event.due_at)
+        _tell(session, deadline_id, event, ClockEventKind.OPENED, now, due=event.due_at)
 
-    def _go_on(self, session: Session, event: engine.events.TaskCreated, earlier: int, now: dt.datetime) -> None:
-        """Let the clock of an earlier task go on with one that keeps its due date."""
-        handed = {"was": earlier, "task": int(event.task_id), "person": event.assignee}
-        clock = _HAND_ON.row(session.connection(), handed)
-        if clock is None:
+    def _go_on(
+        self, session: Session, event: engine.events.TaskCreated, earlier_task_id: int, now: dt.datetime
+    ) -> None:
+        """Transfer an earlier task's deadline to a new task that keeps its due date."""
+        parameters = {"was": earlier_task_id, "task": int(event.task_id), "person": event.assignee}
+        deadline = _HAND_ON.row(session.connection(), parameters)
+        if deadline is None:
             if event.due_at is not None:
                 self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
             return
-        due = event.due_at or clock["due"]
-        if clock["ended_at"] is not None and (event.due_at is not None or clock["paused_on"] is not None):
-            _revive(session, clock["id"], event.due_at, due, now)
-        _tell(session, clock["id"], event, ClockEventKind.BEGUN_AGAIN, now, old_due=clock["due"], due=due)
+        due = event.due_at or deadline["due"]
+        if deadline["ended_at"] is not None and (event.due_at is not None or deadline["paused_on"] is not None):
+            _revive(session, deadline["id"], event.due_at, due, now)
+        _tell(session, deadline["id"], event, ClockEventKind.BEGUN_AGAIN, now, old_due=deadline["due"], due=due)
         self._follow(session, event, now)
 
     def _follow(
         self, session: Session, event: engine.events.TaskMigrated | engine.events.TaskCreated, now: dt.datetime
     ) -> None:
-        """Let the clock of a task belong to the step that this is now, with the ladder of that."""
-        groups, named = event.candidate_groups, event.properties.get(LADDER, "")
+        """Update a deadline with its task's current step, and with that step's escalation policy."""
+        groups, diagram_policy = event.candidate_groups, event.properties.get(LADDER, "")
         before = _STEP.row(session.connection(), {"task": int(event.task_id)})
         if before is None:
             return
@@ -236,43 +243,44 @@ class ClockKeeper:
             "users": ",".join(event.candidate_users),
             "assignee": event.assignee,
             "role": role_of(groups),
-            "ladder": named,
+            "ladder": diagram_policy,
             "basis": basis,
         }
         if event.counted_from is not None:
             values |= counted_by(_rule(event), event.counted_from)
-        ladder_for = read_ladders(session).ladder_for
-        old = ladder_for(before["process_id"], before["element_id"], before["role"], before["ladder"])
-        new = ladder_for(event.process_id, event.element_id, role_of(groups), named)
+        policy_for = read_ladders(session).ladder_for
+        old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"])
+        new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy)
         if old.rungs != new.rungs and before["state"] == ClockState.RUNNING:
-            overdue = before["next_at"] is not None and before["next_at"] <= now  # is still told, no worker ran
+            # A level that no worker fired is kept.
+            overdue = before["next_at"] is not None and before["next_at"] <= now
             values |= {"next_at": now, "laddered_since": before["laddered_since"] if overdue else now}
         session.connection().execute(_FOLLOW.values(values), {"task": int(event.task_id)})
 
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
-        """End a clock; one that stands still by an order is judged by the day on which it was paused."""
+        """End the deadline of a completed task. A paused deadline is judged by the day on which it was paused."""
         if event.due_at is not None:
-            done: dt.datetime | None = now
+            finished_at: dt.datetime | None = now
             if self._finished_at is not None and not is_in_time(now, event.due_at):
-                done = self._finished_at(session, event.task_id, now)
-            if done is None:
+                finished_at = self._finished_at(session, event.task_id, now)
+            if finished_at is None:
                 self._end(session, event, ClockState.CANCELLED, now)
             else:
-                state = ClockState.MET if is_in_time(done, event.due_at) else ClockState.MISSED
-                self._end(session, event, state, now, late=self._lateness(session, event, event.due_at, done))
+                state = ClockState.MET if is_in_time(finished_at, event.due_at) else ClockState.MISSED
+                self._end(session, event, state, now, late=self._lateness(session, event, event.due_at, finished_at))
             return
         paused = _OLD.row(session.connection(), {"task": int(event.task_id)})
         if paused is not None and paused["state"] == ClockState.PAUSED:
-            due, stands = day_of(paused["due"]), paused["paused_on"]
+            due, paused_on = day_of(paused["due"]), paused["paused_on"]
             since = day_of(late_from(paused["due"], paused["started_at"]))
-            late = self._days_off(session, paused["unit"]).between(since, stands) if stands > since else 0
-            state = ClockState.MISSED if stands > due else ClockState.MET
-            self._end(session, event, state, now, was=ClockState.PAUSED, late=late)
+            days_late = self._days_off(session, paused["unit"]).between(since, paused_on) if paused_on > since else 0
+            state = ClockState.MISSED if paused_on > due else ClockState.MET
+            self._end(session, event, state, now, was=ClockState.PAUSED, late=days_late)
 
     def _cancel(self, session: Session, event: engine.events.TaskCancelled, now: dt.datetime) -> None:
-        if not event.handed_on:  # else the task that goes on with it says so
-            was = ClockState.PAUSED if event.due_at is None else ClockState.RUNNING
-            self._end(session, event, ClockState.CANCELLED, now, was=was, reason=event.reason)
+        if not event.handed_on:  # Otherwise the new task's event transfers the deadline.
+            previous_state = ClockState.PAUSED if event.due_at is None else ClockState.RUNNING
+            self._end(session, event, ClockState.CANCELLED, now, was=previous_state, reason=event.reason)
 
     def _end(
         self,
@@ -286,93 +294,100 @@ class ClockKeeper:
         **facts: str,
     ) -> None:
         parameters = {"task": int(event.task_id), "was": str(was), "becomes": str(state), "at": now, "late": late}
-        clock = _END.row(session.connection(), parameters)
-        if clock is not None:
-            _tell(session, clock["id"], event, ClockEventKind(state), now, due=event.due_at, **facts)
-            if clock["was_told"]:
-                take_back_told(session, clock["id"], now=now)
+        deadline = _END.row(session.connection(), parameters)
+        if deadline is not None:
+            _tell(session, deadline["id"], event, ClockEventKind(state), now, due=event.due_at, **facts)
+            if deadline["was_told"]:
+                take_back_told(session, deadline["id"], now=now)
 
     def _lateness(self, session: Session, event: engine.events.TaskEvent, due: dt.datetime, now: dt.datetime) -> int:
         if day_of(now) <= day_of(due):
             return 0
-        clock = _OLD.row(session.connection(), {"task": int(event.task_id)})
-        since = late_from(due, clock["started_at"] if clock is not None else None)
+        deadline = _OLD.row(session.connection(), {"task": int(event.task_id)})
+        since = late_from(due, deadline["started_at"] if deadline is not None else None)
         return self._days_off(session, unit_of(event.candidate_groups)).between(day_of(since), day_of(now))
 
     def _first(
         self,
         session: Session,
         step: tuple[str, str, tuple[str, ...]],
-        named: str,
+        diagram_policy: str,
         due: dt.datetime,
         now: dt.datetime,
     ) -> Planned | None:
-        """Return where the ladder begins of a step (process, element, candidate groups) that is due then."""
+        """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
         process_id, element_id, groups = step
-        ladder = read_ladders(session).ladder_for(process_id, element_id, role_of(groups), named)
-        return next_step(ladder.steps, due, self._days_off(session, unit_of(groups)), climbed=None, since=now)
+        policy = read_ladders(session).ladder_for(process_id, element_id, role_of(groups), diagram_policy)
+        return next_step(policy.steps, due, self._days_off(session, unit_of(groups)), climbed=None, since=now)
 
     def _days_off(self, session: Session, unit: str) -> DaysOff:
         return read_calendar(session, self._areas_of(session, unit)).days_off
 
 
 def _reopen(session: Session, event: engine.events.TaskReopened, now: dt.datetime) -> None:
-    """Let the clock of a task run again, or stand still as before, that is open again."""
-    clock = session.connection().execute(_OLD_OF_MANY, {"tasks": [int(event.task_id)]}).first()
-    if clock is not None:
-        _revive(session, clock.id, event.due_at, clock.due, now)
-        _tell(session, clock.id, event, ClockEventKind.REOPENED, now, due=event.due_at or clock.due)
+    """Restore the deadline of a reopened task, as running or as paused."""
+    deadline = session.connection().execute(_OLD_OF_MANY, {"tasks": [int(event.task_id)]}).first()
+    if deadline is not None:
+        _revive(session, deadline.id, event.due_at, deadline.due, now)
+        _tell(session, deadline.id, event, ClockEventKind.REOPENED, now, due=event.due_at or deadline.due)
 
 
 def _revive(
-    session: Session, clock_id: int, runs_until: dt.datetime | None, due: dt.datetime, now: dt.datetime
+    session: Session, deadline_id: int, runs_until: dt.datetime | None, due: dt.datetime, now: dt.datetime
 ) -> None:
-    """Let a clock that had ended run until a moment, or stand still where there is none."""
-    runs = runs_until is not None
-    revived = {"key": clock_id, "new_due": runs_until or due, "rung": 0 if runs else None, "at": now if runs else None}
-    _REVIVE.put(session.connection(), {**revived, "becomes": str(ClockState.RUNNING if runs else ClockState.PAUSED)})
+    """Restart an ended deadline, or restore it as paused if `runs_until` is None."""
+    is_running = runs_until is not None
+    revived = {
+        "key": deadline_id,
+        "new_due": runs_until or due,
+        "rung": 0 if is_running else None,
+        "at": now if is_running else None,
+    }
+    _REVIVE.put(
+        session.connection(), {**revived, "becomes": str(ClockState.RUNNING if is_running else ClockState.PAUSED)}
+    )
 
 
 def role_of(groups: tuple[str, ...]) -> str:
-    """Return the role whose task it is: that of its first candidate group."""
+    """Return the role of a task's first candidate group."""
     return groups[0].partition("@")[0] if groups else ""
 
 
 def _place(
-    clock_id: int, event: engine.events.TaskDueChanged, first: Planned | None, now: dt.datetime
+    deadline_id: int, event: engine.events.TaskDueChanged, first_step: Planned | None, now: dt.datetime
 ) -> dict[str, object]:
-    """Return where a clock stands after its due date has moved."""
+    """Return the parameters that update a deadline after its due date has moved."""
     return {
-        "key": clock_id,
+        "key": deadline_id,
         "new_due": event.due_at,
         "person": event.assignee,
         "all_groups": ",".join(event.candidate_groups),
         "since": now,
-        "rung": first.step.days if first else None,
-        "at": first.at if first else None,
+        "rung": first_step.step.days if first_step else None,
+        "at": first_step.at if first_step else None,
     }
 
 
 def _keep_up(session: Session, event: engine.events.TaskEvent) -> None:
-    """Let a clock say of its task what is true now."""
+    """Copy a task's new name, candidate groups or assignee to its deadline."""
     if isinstance(event, engine.events.TaskRenamed):
         session.connection().execute(_FOLLOW.values(name=event.name), {"task": int(event.task_id)})
     elif isinstance(event, engine.events.TaskOffered):
         parameters = {"task": int(event.task_id), "all_groups": ",".join(event.candidate_groups)}
         _OFFER.put(session.connection(), parameters)
-    else:  # claimed, released, assigned: the ladder speaks to whoever has it
+    else:  # The task was claimed, released or assigned. Reminders go to its current assignee.
         parameters = {"task": int(event.task_id), "person": event.assignee}
         _HAND_OVER.put(session.connection(), parameters)
 
 
 def _rule(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:
-    """How the diagram says the due date: its own words, or the date that they came to."""
-    given = event.due_date
-    if isinstance(given, (dt.date, dt.datetime)):
-        return given.isoformat()
-    if isinstance(given, str):
-        return given
-    return str(given) if given is not None else ""
+    """Return the diagram's due date as text: either its rule, or the date that it evaluated to."""
+    due_date = event.due_date
+    if isinstance(due_date, (dt.date, dt.datetime)):
+        return due_date.isoformat()
+    if isinstance(due_date, str):
+        return due_date
+    return str(due_date) if due_date is not None else ""
 
 
 def _tell(
@@ -389,8 +404,8 @@ def _tell(
 def line(
     clock_id: int, kind: ClockEventKind, now: dt.datetime, *, actor: str, capacity: str, **facts: object
 ) -> Mapping[str, Any]:
-    """Return a line of a clock's history."""
-    empty: dict[str, object] = {"old_due": None, "due": None, "reason": "", "order_ref": ""}
-    rung: dict[str, object] = {"rung": None, "planned_at": None, "told": None, "ladder": None}
-    known = {"clock_id": clock_id, "at": now, "kind": str(kind), "actor": actor, "capacity": capacity}
-    return {**empty, **rung, **known, **facts}
+    """Return the column values for an event in a deadline's history."""
+    defaults: dict[str, object] = {"old_due": None, "due": None, "reason": "", "order_ref": ""}
+    level_defaults: dict[str, object] = {"rung": None, "planned_at": None, "told": None, "ladder": None}
+    required = {"clock_id": clock_id, "at": now, "kind": str(kind), "actor": actor, "capacity": capacity}
+    return {**defaults, **level_defaults, **required, **facts}

@@ -43,11 +43,11 @@ WRITTEN: Final = "other"
 _WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
 _YES: Final = "true"
 _CHOSEN: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is not “%(value)s”")}
-"""How a text or a choice is told; the controls' own words suit numbers and dates."""
+"""The sentences for comparing a text or a choice. The controls' own labels suit only numbers and dates."""
 
 
 class ConditionForm:
-    """The form of one condition: of a way on, or of something in a step."""
+    """The form that edits the condition of a path, or a condition inside a step."""
 
     def __init__(
         self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None, steps: Sequence[Step]
@@ -59,11 +59,11 @@ class ConditionForm:
         self._form = page_form(read, schema("condition", *self._fields()))
 
     def open(self) -> BoundForm:
-        """Return the form with what the diagram says."""
+        """Return the form filled in from the diagram."""
         return self._form.open(self._known)
 
     def submit(self, typed: Mapping[str, Sequence[str]]) -> BoundForm:
-        """Return the form with what was typed, and what is wrong with it."""
+        """Return the form with the submitted input and its errors."""
         bound = self._form.submit(self._known, typed)
         if bound.errors:
             return bound
@@ -81,7 +81,7 @@ class ConditionForm:
         return bound
 
     def condition_in(self, values: Mapping[str, object]) -> tuple[str, bool]:
-        """Return the condition that a filled form says, as diagrams have it, and whether it is the way for the rest."""
+        """Return a completed form's condition as a diagram expression, and whether the path is the default."""
         kind = self._kind(values)
         if kind == WRITTEN:
             return f"={str(values.get('expression') or '').strip().removeprefix('=')}", False
@@ -101,27 +101,29 @@ class ConditionForm:
         return [(number, clause) for number, clause in numbered if values.get(f"gone{number}") is not True]
 
     def _fields(self) -> list[Mapping[str, object]]:
-        """Return the fields, and note what is known of them."""
+        """Return the fields, and record their initial values."""
         fields: list[Mapping[str, object]] = []
-        holds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
-        whens = {ALWAYS: _("Without a condition"), **holds}
-        present = CLICKED if self._clicked.clauses else WRITTEN if self._text else ALWAYS
+        conditional_kinds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
+        kind_labels = {ALWAYS: _("Without a condition"), **conditional_kinds}
+        current_kind = CLICKED if self._clicked.clauses else WRITTEN if self._text else ALWAYS
         if self._way is not None:
-            whens = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **holds}
-            present = OTHERWISE if self._way.otherwise else present
+            kind_labels = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **conditional_kinds}
+            current_kind = OTHERWISE if self._way.otherwise else current_kind
             self._known["name"] = self._way.name
             fields.append(text_field("name", _("Path label"), required=False, longest=255))
-        self._known["when"] = present
-        fields.append(choice_field("when", _("When"), values=_options(whens)))
+        self._known["when"] = current_kind
+        fields.append(choice_field("when", _("When"), values=_options(kind_labels)))
         for number, clause in enumerate(self._clicked.clauses, start=1):
             fields.append(self._group(number, clause))
         if len(self._clicked.clauses) > 1:
             self._known["joint"] = self._clicked.joint
             joints = {AND: _("All conditions are met"), OR: _("Any condition is met")}
             fields.append(choice_field("joint", _("Combine conditions"), values=_options(joints)))
-        known = {name: value.label for name, value in self._values.items()}
+        value_labels = {name: value.label for name, value in self._values.items()}
         hint = _("Choose a value and save, then set what to compare it with.")
-        fields.append(choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(known)))
+        fields.append(
+            choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(value_labels))
+        )
         self._known["expression"] = self._text
         expression = text_field("expression", _("Expression"), required=False, longest=1000)
         fields.append({"type": "group", "label": _("Advanced"), "components": [expression]})
@@ -130,60 +132,65 @@ class ConditionForm:
     def _group(self, number: int, clause: Clause) -> Mapping[str, object]:
         value = self._values.get(clause.variable, KnownValue(clause.variable, clause.variable))
         fitting = FITTING.get(value.kind, tuple(COMPARISONS))
-        signs = {sign: _(words) for sign, words in COMPARISONS.items() if sign in fitting or sign == clause.comparison}
-        unless_gone = {"conditional": {"hide": f"=gone{number} = true"}}  # what is taken away is not checked
+        operators = {
+            operator: _(label)
+            for operator, label in COMPARISONS.items()
+            if operator in fitting or operator == clause.comparison
+        }
+        # A removed clause is not validated.
+        unless_removed = {"conditional": {"hide": f"=gone{number} = true"}}
         self._known[f"comparison{number}"] = clause.comparison
         self._known[f"value{number}"] = _shown(value, clause)
         parts = [
-            {**choice_field(f"comparison{number}", _("Comparison"), values=_options(signs)), **unless_gone},
-            {**_value_field(f"value{number}", value, clause), **unless_gone},
+            {**choice_field(f"comparison{number}", _("Comparison"), values=_options(operators)), **unless_removed},
+            {**_value_field(f"value{number}", value, clause), **unless_removed},
             {"type": "checkbox", "key": f"gone{number}", "label": _("Remove this condition")},
         ]
         return {"type": "group", "label": value.label, "components": parts}
 
     def _clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
-        known = self._values.get(clause.variable)
+        known_value = self._values.get(clause.variable)
         comparison, value = str(values[f"comparison{number}"]), values.get(f"value{number}")
         if comparison in _WITHOUT_VALUE or value is None:
             return Clause(clause.variable, comparison)
         text = value.isoformat() if isinstance(value, dt.date) else str(without_exponent(value))
-        kind = known.kind if known is not None else ANY
+        kind = known_value.kind if known_value is not None else ANY
         if kind == ANY:
             kind = clause.kind if text == clause.value else guessed(text)
         return Clause(clause.variable, comparison, text, kind)
 
     def _first(self, value: KnownValue) -> Clause:
-        """Return a clause about a value that holds something, to be changed by whoever added it."""
-        firsts = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
+        """Return a default clause for a newly added value, which the user then edits."""
+        defaults = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
         if value.kind == "yes-no" or (value.kind == "choice" and value.choices):
             return Clause(value.name, "=", first_answer(value, self._way, self._steps), value.kind)
-        if value.kind in firsts:
-            return Clause(value.name, "=", firsts[value.kind], value.kind)
+        if value.kind in defaults:
+            return Clause(value.name, "=", defaults[value.kind], value.kind)
         return Clause(value.name, FILLED)
 
 
 def condition_words(text: str, values: Sequence[KnownValue]) -> str:
-    """Return a condition in words; one that cannot be clicked together is quoted as the expression that it is."""
+    """Describe a condition. One that the form cannot represent is quoted as an expression."""
     condition = read_condition(text)
     if condition is None:
         return quoted_expression(text)
-    known = {value.name: value for value in values}
+    values_by_name = {value.name: value for value in values}
     joint = _("and") if condition.joint == AND else _("or")
-    return f" {joint} ".join(_clause_words(clause, known.get(clause.variable)) for clause in condition.clauses)
+    return f" {joint} ".join(_clause_words(clause, values_by_name.get(clause.variable)) for clause in condition.clauses)
 
 
 def quoted_expression(text: str) -> str:
-    """Return an expression for people, who see that it is one."""
+    """Quote an expression, labelled so that readers recognise it as one."""
     return str(_("the expression “%(text)s”", text=text.strip().removeprefix("=").strip()))
 
 
-def _clause_words(clause: Clause, known: KnownValue | None) -> str:
-    label = known.label if known is not None else clause.variable
+def _clause_words(clause: Clause, known_value: KnownValue | None) -> str:
+    label = known_value.label if known_value is not None else clause.variable
     if clause.comparison in _WITHOUT_VALUE:
         return f"{label} {_(COMPARISONS[clause.comparison])}"
     if clause.kind == "yes-no" and clause.comparison == "=":
         return f"{label}: {_('yes') if clause.value == _YES else _('no')}"
-    value = dict(known.choices).get(clause.value, clause.value) if known is not None else clause.value
+    value = dict(known_value.choices).get(clause.value, clause.value) if known_value is not None else clause.value
     if clause.kind == "number":
         value = with_commas(value)
     if clause.kind == "date":
@@ -215,35 +222,39 @@ def _shown(value: KnownValue, clause: Clause) -> object:
     return clause.value or None
 
 
-def _options(words: Mapping[str, str]) -> list[Choice]:
-    return [{"value": value, "label": label} for value, label in words.items()]
+def _options(labels: Mapping[str, str]) -> list[Choice]:
+    return [{"value": value, "label": label} for value, label in labels.items()]
 
 
-def first_answer(value: KnownValue, way: Way | None, steps: Sequence[Step]) -> str:
-    """Return the answer by which a way is called, of a way back one that is against; none that a way beside has."""
+def first_answer(value: KnownValue, path: Way | None, steps: Sequence[Step]) -> str:
+    """Guess the answer that a path's condition should test for.
+
+    An answer that matches the path's name comes first, then a negative answer if the path leads back. Answers that
+    sibling paths already test for are avoided.
+    """
     is_yes_no = value.kind == "yes-no"
-    likely = ["true", "false"] if is_yes_no else [code for code, _words in value.choices]
-    source = next((step for step in steps if way in step.ways), None)
-    if way is None or source is None:
+    likely = ["true", "false"] if is_yes_no else [code for code, _label in value.choices]
+    source = next((step for step in steps if path in step.ways), None)
+    if path is None or source is None:
         return likely[0]
-    if _leads_back(source, way, {step.id: step for step in steps}):
+    if _leads_back(source, path, {step.id: step for step in steps}):
         likely = [*(["false"] if is_yes_no else value.against), *likely]
-    likely = [*(code for code, words in value.choices if words == translated(way.name.strip())), *likely]
-    beside = filter(None, (read_condition(other.condition) for other in source.ways if other != way))
-    asked = (clause for condition in beside for clause in condition.clauses)
-    taken = {clause.value for clause in asked if (clause.variable, clause.comparison) == (value.name, "=")}
-    return next((one for one in likely if one not in taken), likely[0])
+    likely = [*(code for code, label in value.choices if label == translated(path.name.strip())), *likely]
+    sibling_conditions = filter(None, (read_condition(other.condition) for other in source.ways if other != path))
+    sibling_clauses = (clause for condition in sibling_conditions for clause in condition.clauses)
+    taken = {clause.value for clause in sibling_clauses if (clause.variable, clause.comparison) == (value.name, "=")}
+    return next((answer for answer in likely if answer not in taken), likely[0])
 
 
-def _leads_back(source: Step, way: Way, steps: Mapping[str, Step]) -> bool:
-    """Tell whether a way comes to its beginning again: by a step done before, or by steps that lead nowhere else."""
+def _leads_back(source: Step, path: Way, steps: Mapping[str, Step]) -> bool:
+    """Return whether a path loops back to its source, via an earlier step or steps that lead nowhere else."""
 
     def following(name: str) -> list[str]:
-        return [one.target for one in steps[name].ways] if name in steps and name != source.id else []
+        return [outgoing.target for outgoing in steps[name].ways] if name in steps and name != source.id else []
 
-    def up_to_it(*first: str) -> set[str]:
-        return steps.keys() & walk_from(first, following)
+    def reachable_until_source(*starts: str) -> set[str]:
+        return steps.keys() & walk_from(starts, following)
 
-    ahead = up_to_it(way.target)
-    done = up_to_it(*(step.id for step in steps.values() if step.kind is ElementKind.START_EVENT))
-    return source.id in ahead and (way.target in done or all(steps[name].ways for name in ahead))
+    ahead = reachable_until_source(path.target)
+    earlier = reachable_until_source(*(step.id for step in steps.values() if step.kind is ElementKind.START_EVENT))
+    return source.id in ahead and (path.target in earlier or all(steps[name].ways for name in ahead))

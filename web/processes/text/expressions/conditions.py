@@ -1,4 +1,4 @@
-"""Conditions as people click them together, and as diagrams write them; conditions.js does the same."""
+"""Converts between structured conditions and diagram expressions. conditions.js does the same."""
 
 from __future__ import annotations
 
@@ -14,13 +14,19 @@ OR: Final = "or"
 EMPTY: Final = "empty"
 FILLED: Final = "filled"
 COMPARISONS: Final = {
-    "=": "is", "!=": "is not", "<": "is less than", "<=": "is at most", ">": "is more than", ">=": "is at least",
-    EMPTY: "is empty", FILLED: "is filled in",
-}  # fmt: skip
-"""The words of comparisons, which `editor_words` has translated."""
+    "=": "is",
+    "!=": "is not",
+    "<": "is less than",
+    "<=": "is at most",
+    ">": "is more than",
+    ">=": "is at least",
+    EMPTY: "is empty",
+    FILLED: "is filled in",
+}
+"""The labels of the comparisons. `editor_words` has their translations."""
 _ONLY_SAME: Final = ("=", "!=", EMPTY, FILLED)
 FITTING: Final = {"choice": _ONLY_SAME, "yes-no": ("=", EMPTY, FILLED), "text": _ONLY_SAME}
-"""The comparisons that fit a kind of value; all fit a kind that is not named."""
+"""The comparisons allowed for each kind of value. Kinds that are not listed allow all."""
 
 _NAME: Final = rf"(?!(?:true|false|null)\b){ONE_WORD}(?:\.{ONE_WORD})*"
 _TEXT: Final = r'"(?:[^"\\\x00-\x1f]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"'
@@ -37,7 +43,7 @@ _NUMBER: Final = re.compile(_DIGITS)
 
 @dataclass(frozen=True, slots=True)
 class Clause:
-    """A value compared with another one, which is of a kind: choice, text, yes-no, number or date."""
+    """A comparison of a variable with a value. `kind` is choice, text, yes-no, number or date."""
 
     variable: str
     comparison: str = "="
@@ -54,53 +60,55 @@ class Condition:
 
 
 def read_condition(text: str) -> Condition | None:
-    """Return the clauses of a condition; None where it says what cannot be clicked together."""
-    rest = text.strip()
-    if not rest.startswith("="):
+    """Parse a condition into clauses, or return None if the form cannot represent it."""
+    expression = text.strip()
+    if not expression.startswith("="):
         return None
     clauses: list[Clause] = []
     joints: set[str] = set()
-    place = len(rest) - len(rest[1:].lstrip())
-    while found := _CLAUSE.match(rest, place):
-        clause = _clause(found)
+    position = len(expression) - len(expression[1:].lstrip())
+    while match := _CLAUSE.match(expression, position):
+        clause = _clause(match)
         if clause is None:
             return None
         clauses.append(clause)
-        joint = _JOINT.match(rest, found.end())
+        joint = _JOINT.match(expression, match.end())
         if joint is None:
-            return Condition(tuple(clauses), joints.pop() if joints else AND) if found.end() == len(rest) else None
+            return (
+                Condition(tuple(clauses), joints.pop() if joints else AND) if match.end() == len(expression) else None
+            )
         joints.add(joint[1])
-        place = joint.end()
+        position = joint.end()
         if len(joints) > 1:
             return None
     return None
 
 
 def write_condition(condition: Condition) -> str:
-    """Return a condition as diagrams have it; empty where nothing is asked."""
+    """Return a condition as a diagram expression, or an empty string if it has no clauses."""
     return "=" + f" {condition.joint} ".join(map(_written, condition.clauses)) if condition.clauses else ""
 
 
 def guessed(value: str) -> str:
-    """Return the kind of a value that somebody typed for something of which nothing is known."""
+    """Guess the kind of a value that was entered for a variable of unknown kind."""
     if value in {"true", "false"}:
         return "yes-no"
     return "number" if _NUMBER.fullmatch(value) else "text"
 
 
-def _clause(found: re.Match[str]) -> Clause | None:
-    if found["denied"]:
-        return Clause(found["denied"], "=", "false", "yes-no")
-    name, sign, value = found["name"], found["sign"], found["value"]
-    if sign is None:
+def _clause(match: re.Match[str]) -> Clause | None:
+    if match["denied"]:
+        return Clause(match["denied"], "=", "false", "yes-no")
+    name, operator, value = match["name"], match["sign"], match["value"]
+    if operator is None:
         return Clause(name, "=", "true", "yes-no")
     if value == "null":
-        return Clause(name, {"=": EMPTY, "!=": FILLED}[sign]) if sign in {"=", "!="} else None
+        return Clause(name, {"=": EMPTY, "!=": FILLED}[operator]) if operator in {"=", "!="} else None
     if value.startswith('"'):
-        return Clause(name, sign, str(json.loads(value)))
+        return Clause(name, operator, str(json.loads(value)))
     if day := _DAY.search(value):
-        return Clause(name, sign, day[0], "date")
-    return Clause(name, sign, value, guessed(value))
+        return Clause(name, operator, day[0], "date")
+    return Clause(name, operator, value, guessed(value))
 
 
 def _written(clause: Clause) -> str:

@@ -1,4 +1,7 @@
-"""How diagrams write what people choose: who, until when, how long; who.js, due.js and waits.js do the same."""
+"""Converts assignees, due dates and timers between form choices and diagram expressions.
+
+who.js, due.js and waits.js do the same in the browser.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ _WRITTEN_PERIOD: Final = re.compile(re.escape(_PERIOD).replace(re.escape("{}"), 
 _OWN_UNIT: Final = re.compile(rf'="(\w+)@" \+ (?:unit|({OFFICE}))', re.ASCII)
 _NAMED_UNIT: Final = re.compile(r'="(\w+)@([\w-]+)"|(\w+)@([\w-]+)', re.ASCII)
 CYCLE: Final = "cycle"
-"""The kind of a due date that a cycle's calendar answers."""
+"""The kind of a due date that is taken from a cycle's calendar."""
 OTHER: Final = "other"
 """The kind of a due date that is written as an expression."""
 
@@ -29,33 +32,33 @@ class Due:
 
     kind: str = ""  # working-days | calendar-days | cycle | other
     value: str = ""
-    whose: str = ""  # unit whose days off count; empty for the plan's own
-    distance: str = ""  # from the step of the calendar: `working-days:-5`
+    whose: str = ""  # The unit whose holidays apply, or empty for the plan's own unit.
+    distance: str = ""  # The offset from the calendar step, such as `working-days:-5`.
 
 
 def read_due(text: str) -> Due:
-    """Return a due date as people choose it; without a kind where there is none."""
+    """Parse a due date from a diagram. The kind is empty if there is no due date."""
     plain = text.strip()
-    spelled = plain if plain.startswith("=") else f'="{plain}"'  # a file may say it without an expression
-    if found := _PERIOD_DUE.fullmatch(spelled):
-        return Due(found[1], found[2], whose=found[3] or "")
-    if found := _CYCLE_DUE.fullmatch(spelled):
-        return Due(CYCLE, found[1], distance=found[2] or "")
+    expression = plain if plain.startswith("=") else f'="{plain}"'  # A file may use plain text instead.
+    if match := _PERIOD_DUE.fullmatch(expression):
+        return Due(match[1], match[2], whose=match[3] or "")
+    if match := _CYCLE_DUE.fullmatch(expression):
+        return Due(CYCLE, match[1], distance=match[2] or "")
     return Due(OTHER, plain) if plain else Due()
 
 
 def write_due(due: Due) -> str:
-    """Return a due date as diagrams have it."""
+    """Return a due date as a diagram expression."""
     if not due.kind:
         return ""
     if due.kind == OTHER:
         return f"={due.value.strip().removeprefix('=')}"
-    whose, distance = (f"@{due.whose}" if due.whose else ""), (f":{due.distance}" if due.distance else "")
-    return f'="{due.kind}:{due.value}{whose}{distance}"'
+    unit_suffix, offset_suffix = (f"@{due.whose}" if due.whose else ""), (f":{due.distance}" if due.distance else "")
+    return f'="{due.kind}:{due.value}{unit_suffix}{offset_suffix}"'
 
 
 def read_wait(text: str) -> tuple[int, bool] | None:
-    """Return how many days a timer waits, and whether a last day that is a day off moves to the next working day."""
+    """Return how many days a timer waits, and whether an end on a holiday moves to the next working day."""
     period, days = _WRITTEN_PERIOD.fullmatch(text.strip()), _DAYS.fullmatch(text.strip())
     if period is not None:
         return int(period[1]) + 1, True
@@ -63,27 +66,30 @@ def read_wait(text: str) -> tuple[int, bool] | None:
 
 
 def write_wait(days: int, *, whole: bool) -> str:
-    """Return what a timer waits for: so many days, or a `whole` period, after whose last day things go on.
+    """Return a timer expression for a number of days or, with `whole`, for a full statutory period.
 
-    The first day is not counted, and a period does not end on a day off, as the law on administrative procedure
-    says (พ.ร.บ. วิธีปฏิบัติราชการทางปกครอง พ.ศ. 2539 มาตรา 64).
+    A statutory period excludes its first day and does not end on a holiday, under the Administrative Procedure Act
+    (พ.ร.บ. วิธีปฏิบัติราชการทางปกครอง พ.ศ. 2539 มาตรา 64).
     """
     return _PERIOD.format(days - 1) if whole and days else f"P{days}D"
 
 
 def read_who(text: str) -> tuple[str, str] | None:
-    """Return role and unit of who does a task, the unit empty for the plan's own; None where it says another thing."""
+    """Parse an assignee expression into a role and a unit, or return None if it has another form.
+
+    The unit is empty for the plan's own unit.
+    """
     plain = text.strip()
-    if own := _OWN_UNIT.fullmatch(plain):
-        return own[1], own[2] or ""
+    if own_unit_match := _OWN_UNIT.fullmatch(plain):
+        return own_unit_match[1], own_unit_match[2] or ""
     if role := role_at_level(plain):
         return role, ""
-    named = _NAMED_UNIT.fullmatch(plain)
-    return (named[1] or named[3], named[2] or named[4]) if named else None
+    match = _NAMED_UNIT.fullmatch(plain)
+    return (match[1] or match[3], match[2] or match[4]) if match else None
 
 
 def write_who(role: str, unit: str) -> str:
-    """Return who does a task as diagrams have it."""
+    """Return the diagram expression that assigns a task to a role in a unit."""
     if not role:
         return ""
     return f'="{role}@" + {unit or "unit"}' if unit in {"", OFFICE} else f'="{role}@{unit}"'
@@ -91,14 +97,14 @@ def write_who(role: str, unit: str) -> str:
 
 def for_both_levels(text: str) -> str:
     """Rewrite a role of the case's own unit for a process that provinces and clusters share."""
-    who = read_who(text)
-    role = find_role(who[0]) if who and not who[1] else None
+    assignee = read_who(text)
+    role = find_role(assignee[0]) if assignee and not assignee[1] else None
     if role is None or role.level not in {UnitKind.PROVINCE, UnitKind.CLUSTER}:
         return text
     return AT_LEVEL.format(role=role.code, level=role.level)
 
 
 def usual_unit(role: str) -> str:
-    """Return at which unit a role is unless somebody says: the nation, the office of the matter, or the run's own."""
+    """Return a role's default unit: the nation, the case's office, or "" for the instance's own unit."""
     level = role_of(role).level
     return NATION if level is UnitKind.NATION else OFFICE if level in IN_PROVINCES else ""

@@ -8,7 +8,7 @@ from web.processes.text.choices import Choice
 
 
 class ToldValue(TypedDict):
-    """A known value as the editor of diagrams takes it."""
+    """A known value in the diagram editor's format."""
 
     value: str
     label: str
@@ -16,12 +16,12 @@ class ToldValue(TypedDict):
     choices: list[Choice]
     unit: str
     against: list[str]
-    is_given: bool  # by a step, not at the beginning
+    is_given: bool  # A step sets the value. It is not part of the start data.
 
 
 class ToldValues(TypedDict):
-    """All known values, and which of them are known at a place, by their numbers."""
+    """All known values, and the indexes of those that are available at each element."""
 
     values: list[ToldValue]
     places: dict[str, list[int]]
-    before: dict[str, list[int]]  # of tasks: what earlier steps have given
+    before: dict[str, list[int]]  # For each task, the values that earlier steps have set.

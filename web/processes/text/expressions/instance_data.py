@@ -1,4 +1,4 @@
-"""What a run knows, as people were asked for it: by the labels of forms, with answers in words."""
+"""Describes an instance's variables with the labels of its forms and in readable formats."""
 
 from __future__ import annotations
 
@@ -18,13 +18,14 @@ from workflows.core.numbers import format_number, format_plain
 from workflows.organization.bodies import Outcome
 from workflows.plans.access.masked_variables import masked_variables
 
+# Numbers up to this may be years, so they get no thousands separator.
 _LONGEST_YEAR = 9999
-_PAGE_CHARACTERS = 60_000  # of the variables on the page of one instance
+_PAGE_CHARACTERS = 60_000  # The limit for all variables on the page of one instance.
 
 
 @dataclass(frozen=True, slots=True)
 class ToldLine:
-    """One value under its label; a list has several texts."""
+    """A value with its label. A list has several texts."""
 
     label: str
     texts: Sequence[str]
@@ -32,15 +33,15 @@ class ToldLine:
 
 @dataclass(frozen=True, slots=True)
 class ToldData:
-    """Values in words, and the variables that nobody has given a label."""
+    """The labelled values, and the variables that have no label."""
 
     lines: Sequence[ToldLine]
     rest: Sequence[Variable]
-    complete_url: str = ""  # where all of the data is, if some was shortened
+    complete_url: str = ""  # The URL of the complete data, if some was shortened.
 
 
 def words_in(bundle: Bundle) -> KnownValues:
-    """Return what a version's forms, decisions and steps have words for."""
+    """Return the values that a version's forms, decisions and steps define, with their labels."""
     files = {name: file.content for name, file in bundle.files.items()}
     return KnownValues([bundle.process], files, all_asked=True)
 
@@ -48,22 +49,26 @@ def words_in(bundle: Bundle) -> KnownValues:
 def told_data(
     variables: Mapping[str, object], asked: Iterable[KnownValue], skipped: Callable[[str], str] = lambda _name: ""
 ) -> ToldData:
-    """Return variables in the words of those who were asked for them; empty ones are left out.
+    """Describe variables with the labels of their form fields. Empty values are left out.
 
-    `skipped` says of a variable who has skipped the step that would have decided on its outcome.
+    `skipped` takes a variable's name and says who skipped the step that would have set its outcome.
     """
-    # A name in Thai was made of its label; one in Latin letters that stands for a label is a programmer's.
-    known = {one.name: one for one in asked if not (one.name.isascii() and one.label.startswith(one.name))}
-    lines, rest = [], {}
+    # A Thai name is derived from its label. An ASCII name used as a label is only a programmer's identifier.
+    labelled = {
+        known_value.name: known_value
+        for known_value in asked
+        if not (known_value.name.isascii() and known_value.label.startswith(known_value.name))
+    }
+    lines, unlabelled = [], {}
     for name, value in variables.items():
         parts = {f"{name}.{key}": part for key, part in value.items()} if isinstance(value, Mapping) else {name: value}
         for path, part in parts.items():
-            instead = skipped(name) if part == Outcome.SKIPPED and path.rpartition(".")[2] == "outcome" else ""
-            if path in known and (texts := [instead] if instead else in_words(part, known[path])):
-                lines.append(ToldLine(known[path].label, texts))
-        if not parts.keys() <= known.keys():
-            rest[name] = value
-    return ToldData(lines, described(rest))
+            skip_note = skipped(name) if part == Outcome.SKIPPED and path.rpartition(".")[2] == "outcome" else ""
+            if path in labelled and (texts := [skip_note] if skip_note else in_words(part, labelled[path])):
+                lines.append(ToldLine(labelled[path].label, texts))
+        if not parts.keys() <= labelled.keys():
+            unlabelled[name] = value
+    return ToldData(lines, described(unlabelled))
 
 
 def instance_data(
@@ -78,16 +83,16 @@ def instance_data(
 
 
 def in_words(value: object, known: KnownValue) -> list[str]:
-    """Return a value as people read it; a list has several texts, and what is empty none."""
+    """Format a value for display. A list gives several texts, and an empty value gives none."""
     items = value if isinstance(value, list | tuple) else [value]
     return [text for item in items if item is not None and (text := _text(item, known))]
 
 
-def _text(value: object, known: KnownValue) -> str:
+def _text(value: object, known_value: KnownValue) -> str:
     if isinstance(value, Mapping):
-        columns = [(column.label, in_words(value.get(column.name), column)) for column in known.columns]
-        told = [f"{label}: {', '.join(texts)}" for label, texts in columns if texts]
-        return " · ".join(told) if columns else feel_text(value)
+        columns = [(column.label, in_words(value.get(column.name), column)) for column in known_value.columns]
+        cells = [f"{label}: {', '.join(texts)}" for label, texts in columns if texts]
+        return " · ".join(cells) if columns else feel_text(value)
     if isinstance(value, bool):
         return str(_("yes") if value else _("no"))
     if isinstance(value, dt.datetime):
@@ -96,4 +101,4 @@ def _text(value: object, known: KnownValue) -> str:
         return long_date(value)
     if isinstance(value, int | float | Decimal):
         return format_plain(value) if -_LONGEST_YEAR <= value <= _LONGEST_YEAR else format_number(value)
-    return dict(known.choices).get(str(value), str(value))
+    return dict(known_value.choices).get(str(value), str(value))

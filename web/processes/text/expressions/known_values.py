@@ -1,4 +1,4 @@
-"""What conditions may ask for: the values that forms, decisions and steps have given when a run comes to a place."""
+"""Finds the values that conditions can use: those that forms, decisions and steps have set by then."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from workflows.processes.deploy_rules.outcomes import Stance, stance_of
 ANY: Final = "any"
 _MOST_PLACES: Final = 300
 _NEAREST: Final = 100
-"""So many steps are walked back, since the nearest name a value; what lies further back is looked up."""
+"""The number of steps to walk back, because the nearest step labels a value. Earlier ones use an index."""
 _CHOOSING: Final = frozenset(
     {ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY}
 )
@@ -44,7 +44,7 @@ _KINDS: Final = {
     FieldType.SELECT: "choice",
 }
 _MORE_KINDS: Final = {FieldType.CHECKLIST: "choices", FieldType.LIST: "rows"}
-"""What no condition compares."""
+"""The kinds of value that conditions cannot compare."""
 _CHOSEN: Final = frozenset({"choice", "choices"})
 _LISTED: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 _NAME: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
@@ -55,31 +55,31 @@ _PARTS: Final = re.compile(r'([^\W\d]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|[^,{}\[\]()]+
 
 @dataclass(frozen=True, slots=True)
 class KnownValue:
-    """A value by the name that conditions use, of a kind: choice, text, yes-no, number, date or any.
+    """A variable that conditions can use. `kind` is choice, text, yes-no, number, date or any.
 
-    Where all that forms ask for is wanted, there are choices and rows, too.
+    With `all_asked`, the kinds "choices" and "rows" also occur.
     """
 
     name: str
     label: str
     kind: str = ANY
-    choices: tuple[tuple[str, str], ...] = ()  # value and words
-    step: str = ""  # that gives it, by name
+    choices: tuple[tuple[str, str], ...] = ()  # Pairs of value and label.
+    step: str = ""  # The name of the step that sets the value.
     columns: tuple[KnownValue, ...] = ()  # of rows
     unit: str = ""  # of a number
-    limits: tuple[Decimal | None, Decimal | None] = (None, None)  # the least and the most that it can be
+    limits: tuple[Decimal | None, Decimal | None] = (None, None)  # The minimum and maximum.
     is_whole: bool = False  # a number without decimals
     source_choices: tuple[tuple[str, str], ...] = ()  # value and untranslated label
 
     @property
     def against(self) -> list[str]:
-        """The choices that send a matter back, then those that refuse it."""
+        """The choices that return a case, followed by those that reject it."""
         source = dict(self.source_choices)
         return [
             code
             for stance in (Stance.BACK, Stance.NO)
-            for code, words in self.choices
-            if stance_of(code, source.get(code, words)) is stance
+            for code, label in self.choices
+            if stance_of(code, source.get(code, label)) is stance
         ]
 
 
@@ -91,7 +91,7 @@ class KnownValues:
     """The values of a draft's or a version's processes."""
 
     def __init__(self, processes: Iterable[Process], files: Mapping[str, bytes], *, all_asked: bool = False) -> None:
-        """Args: `all_asked` adds what forms ask for and no condition can compare, such as lists."""
+        """Index the processes. `all_asked` includes form fields that no condition can compare, such as lists."""
         self._process_of = {name: process for process in processes for name in process.elements}
         self._files = files
         self._all_asked = all_asked
@@ -102,38 +102,38 @@ class KnownValues:
         self._sources: dict[str, _Sources] = {}
 
     def at(self, element_id: str) -> tuple[KnownValue, ...]:
-        """Return what is known when a step is done, what it gives itself included; all where the step is new."""
+        """Return the values available after a step, including its own. For a new step, return all values."""
         process = self._process_of.get(element_id)
         if process is None:
             return self.everywhere()
-        near = list(islice(walk_back(process, element_id), _NEAREST))
-        given = [value for name in near for value in self._given(process.elements[name])]
-        if len(near) == _NEAREST:
-            given += self._sources_of(process).before(element_id, but=near)
-        own = process.elements[element_id]
-        return _merged([*given, *(self._results(own) if own.multi_instance else ()), *_beginning()])
+        nearest_steps = list(islice(walk_back(process, element_id), _NEAREST))
+        values = [value for name in nearest_steps for value in self._given(process.elements[name])]
+        if len(nearest_steps) == _NEAREST:
+            values += self._sources_of(process).before(element_id, but=nearest_steps)
+        element = process.elements[element_id]
+        return _merged([*values, *(self._results(element) if element.multi_instance else ()), *_beginning()])
 
     def before(self, element_id: str) -> tuple[KnownValue, ...]:
-        """Return what other steps have given when a run comes to a step; what any gives where the step is new."""
+        """Return the values that earlier steps set. For a new step, return those of all steps."""
         process = self._process_of.get(element_id)
         if process is None:
-            given = (self._given(process.elements[name]) for name, process in self._process_of.items())
-            return _merged(value for values in given for value in values)
+            step_outputs = (self._given(process.elements[name]) for name, process in self._process_of.items())
+            return _merged(value for values in step_outputs for value in values)
         return _merged(self._sources_of(process).before(element_id))
 
     def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
-        """Return what a step asks for, by the names that its form gives it; all values where it asks for nothing."""
+        """Return a step's results under the names in its form, or all values if it has no results."""
         process = self._process_of.get(element_id or "")
-        own = tuple(self._results(process.elements[element_id or ""])) if process is not None else ()
-        return own or self.everywhere()
+        results = tuple(self._results(process.elements[element_id or ""])) if process is not None else ()
+        return results or self.everywhere()
 
     def filled_in(self, form_id: str) -> list[str]:
-        """Return what a form asks for, by the labels of its fields; nothing where it cannot be read."""
+        """Return the labels of a form's input fields, or nothing if the form cannot be read."""
         return [translated(field.label) for field in self._fields(form_id) if field.has_value and field.label]
 
     def before_decision(self, decision_id: str) -> tuple[KnownValue, ...]:
-        """Return what is known when a run comes to the steps that make a decision; all where none does."""
-        if contract := contracts_of(*{one.id for one in self._process_of.values()}).get(decision_id):
+        """Return the values available to the steps that evaluate a decision, or all if no step does."""
+        if contract := contracts_of(*{process.id for process in self._process_of.values()}).get(decision_id):
             return tuple(contract_values(contract))
         steps = [
             (process, name)
@@ -148,23 +148,23 @@ class KnownValues:
         return _merged([*(value for element in earlier for value in self._given(element)), *_beginning()])
 
     def everywhere(self) -> tuple[KnownValue, ...]:
-        """Return all values, whatever the place."""
+        """Return the values of all steps, and the start data."""
         elements = (process.elements[name] for name, process in self._process_of.items())
         return _merged([*(value for element in elements for value in self._given(element)), *_beginning()])
 
     def told(self) -> ToldValues:
-        """Return all values for the editor of diagrams, with the places that ask for conditions."""
-        numbers = {value: number for number, value in enumerate(self.everywhere())}
-        places = {"": list(numbers.values())}  # of steps that are new
+        """Return all values for the diagram editor, indexed by the elements that can have conditions."""
+        indexes = {value: index for index, value in enumerate(self.everywhere())}
+        places = {"": list(indexes.values())}  # The empty key is for new steps.
         for name, process in self._process_of.items():
             if len(places) < _MOST_PLACES and _asks(process.elements[name]):
-                places[name] = [numbers.setdefault(value, len(numbers)) for value in self.at(name)]
+                places[name] = [indexes.setdefault(value, len(indexes)) for value in self.at(name)]
         tasks = [name for name, process in self._process_of.items() if process.elements[name].user_task is not None]
         before = {
-            name: [numbers.setdefault(value, len(numbers)) for value in self.before(name)]
+            name: [indexes.setdefault(value, len(indexes)) for value in self.before(name)]
             for name in ("", *tasks[:_MOST_PLACES])
         }
-        return {"values": [_told(value) for value in numbers], "places": places, "before": before}
+        return {"values": [_told(value) for value in indexes], "places": places, "before": before}
 
     def _sources_of(self, process: Process) -> _Sources:
         if process.id not in self._sources:
@@ -177,8 +177,9 @@ class KnownValues:
         return self._gives[element.id]
 
     def _brought(self, element: Element) -> Iterator[KnownValue]:
-        """Yield what is known behind a step: its results, or what its output mappings make of them."""
-        if element.multi_instance is not None:  # each of several has its own; only the list of them comes out
+        """Yield the values that a step sets: its results, or the targets of its output mappings."""
+        # Each iteration has its own results. Only their list is exported.
+        if element.multi_instance is not None:
             return
         results = {value.name: value for value in self._results(element)}
         if not element.outputs or element.brings_all:
@@ -209,7 +210,7 @@ class KnownValues:
         if form_id not in self._parsed:
             try:
                 self._parsed[form_id] = tuple(parse_form(self._files[self._forms[form_id]]).walk())
-            except (KeyError, FormSchemaError):  # the check says so
+            except (KeyError, FormSchemaError):  # Validation reports this.
                 self._parsed[form_id] = ()
         return self._parsed[form_id]
 
@@ -238,41 +239,48 @@ class KnownValues:
                 )
 
     def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
-        """Yield the result of a decision; of a table with several outputs each by its name."""
+        """Yield the result of a decision, or one value for each output of a table that has several."""
         decision = self._decisions.get(decision_id)
         table = decision.table if decision is not None else None
         if table is None or (table.hit_policy in _LISTED and not table.aggregation):
             label = decision.name if decision is not None and decision.name else name
             yield KnownValue(name, label, step=step)
             return
-        for column, (own, label) in enumerate(zip(table.output_names, table.outputs, strict=True)):
+        for column, (output_name, label) in enumerate(zip(table.output_names, table.outputs, strict=True)):
             cells = [rule.outputs[column] for rule in table.rules if column < len(rule.outputs)]
             cells += filter(None, table.otherwise[column : column + 1])
             kind, choices = _kind_of_cells(cells) if not table.aggregation else ("number", ())
-            path = name if len(table.outputs) == 1 else f"{name}.{own}"
+            path = name if len(table.outputs) == 1 else f"{name}.{output_name}"
             yield KnownValue(path, label or name, kind, choices, step)
 
 
 class _Sources:
-    """The steps of a process that give each value, so that no task has to walk through all that lies before it."""
+    """An index of the steps that set each value, which avoids walking back from every task."""
 
     def __init__(self, process: Process, given: Callable[[Element], Iterable[KnownValue]]) -> None:
         self._order = StepOrder(process)
-        self._steps: dict[KnownValue, int] = {}  # that give the same
+        self._steps: dict[KnownValue, int] = {}  # For each value, a bit set of the steps that set it.
         self._given: dict[tuple[KnownValue, int], tuple[int, int, KnownValue]] = {}
-        for place, name in enumerate(self._order.steps):
+        for position, name in enumerate(self._order.steps):
             for number, value in enumerate(given(process.elements[name])):
-                alike = replace(value, step="")
-                self._steps[alike] = self._steps.get(alike, 0) | 1 << place
-                self._given[alike, place] = (-place, number, value)
+                value_key = replace(value, step="")
+                self._steps[value_key] = self._steps.get(value_key, 0) | 1 << position
+                self._given[value_key, position] = (-position, number, value)
 
     def before(self, step: str, *, but: Iterable[str] = ()) -> list[KnownValue]:
-        """Return what earlier steps give, the latest first; of those that give the same the first and last say all."""
-        earlier, found = self._order.before(step, but=but), list[tuple[int, int, KnownValue]]()
-        for alike, steps in self._steps.items():
-            if own := steps & earlier:
-                found += [self._given[alike, one.bit_length() - 1] for one in (own, own & -own)]
-        return [value for _place, _number, value in sorted(found, key=lambda one: one[:2])]
+        """Return the values that earlier steps set, latest first.
+
+        If several steps set an identical value, only the first and the last of them are needed.
+        """
+        earlier, outputs = self._order.before(step, but=but), list[tuple[int, int, KnownValue]]()
+        for value_key, steps in self._steps.items():
+            if source_steps := steps & earlier:
+                # The highest bit is the last step, and `n & -n` isolates the lowest bit, which is the first.
+                outputs += [
+                    self._given[value_key, bits.bit_length() - 1]
+                    for bits in (source_steps, source_steps & -source_steps)
+                ]
+        return [value for _position, _number, value in sorted(outputs, key=lambda output: output[:2])]
 
 
 def known_in(read: Reading, draft_id: int) -> KnownValues:
@@ -282,85 +290,95 @@ def known_in(read: Reading, draft_id: int) -> KnownValues:
 
 def contract_values(contract: Contract) -> Iterator[KnownValue]:
     """Yield the inputs that the application gives one of its own tables."""
-    for name, one in contract.inputs.items():
-        kind = "choice" if one.choices else "number" if one.numbers else "yes-no"
-        choices = tuple((value, translated(label)) for value, label in one.choices.items())
+    for name, table_input in contract.inputs.items():
+        kind = "choice" if table_input.choices else "number" if table_input.numbers else "yes-no"
+        choices = tuple((value, translated(label)) for value, label in table_input.choices.items())
         is_numbered_case = kind == "number" and name in contract.meanings
-        limits = (Decimal(min(one.numbers)), Decimal(max(one.numbers))) if is_numbered_case else (None, None)
-        yield KnownValue(name, translated(one.label), kind, choices, limits=limits, is_whole=bool(one.numbers))
+        limits = (
+            (Decimal(min(table_input.numbers)), Decimal(max(table_input.numbers))) if is_numbered_case else (None, None)
+        )
+        yield KnownValue(
+            name, translated(table_input.label), kind, choices, limits=limits, is_whole=bool(table_input.numbers)
+        )
 
 
 def is_of_cycles(value: KnownValue) -> bool:
-    """Tell whether a value is one that no step gives, but the cycle in which a plan begins."""
+    """Return whether a value comes from the plan's cycle and not from a step."""
     return value in _beginning()
 
 
 def _beginning() -> Iterator[KnownValue]:
-    """Yield what every process of planning is given when it begins."""
+    """Yield the values that every planning process starts with."""
     kinds = {CycleKind.NEW_PLAN: _("a new five-year plan"), CycleKind.REVISION: _("a revised edition")}
     levels = {Level.PROVINCE: _("a province"), Level.CLUSTER: _("a province cluster")}
-    yield KnownValue("kind", _("Cycle type"), "choice", tuple((str(key), word) for key, word in kinds.items()))
-    yield KnownValue("level", _("Plan level"), "choice", tuple((str(key), word) for key, word in levels.items()))
+    yield KnownValue("kind", _("Cycle type"), "choice", tuple((str(key), label) for key, label in kinds.items()))
+    yield KnownValue("level", _("Plan level"), "choice", tuple((str(key), label) for key, label in levels.items()))
     yield KnownValue("fiscal_year", _("Fiscal year of the cycle"), "number")
     yield KnownValue("cluster_key", _("The plan of the province's cluster"))
 
 
 def _asks(element: Element) -> bool:
-    """Tell whether a step, or a way on from it, may have a condition."""
+    """Return whether a step, or one of its outgoing paths, may have a condition."""
     waits = any(event.kind is EventKind.CONDITIONAL for event in element.events)
     repeats = (element.multi_instance, element.standard_loop, element.ad_hoc) != (None, None, None)
     return element.kind in _CHOOSING or len(element.outgoing) > 1 or waits or repeats
 
 
 def _merged(values: Iterable[KnownValue]) -> tuple[KnownValue, ...]:
-    """Return each name once: what several steps give under one name has the choices of all of them."""
-    found: dict[str, list[KnownValue]] = {}
+    """Return one value for each name, with the choices of all steps that set it."""
+    values_by_name: dict[str, list[KnownValue]] = {}
     for value in values:
         if _NAME.fullmatch(value.name):
-            found.setdefault(value.name, []).append(value)
-    return tuple(_one(same) for same in found.values())
+            values_by_name.setdefault(value.name, []).append(value)
+    return tuple(_one(variants) for variants in values_by_name.values())
 
 
 def _fixed(text: str, name: str) -> KnownValue | None:
-    """Return the one answer that a mapping writes out, where the product has no words of its own for that name."""
+    """Return a mapping's string literal as a single choice, unless `RESULTS` describes that name."""
     if not _TEXT.fullmatch(text) or name in RESULTS:
         return None
     return KnownValue(name, name, "choice", ((text[1:-1], str(OUTCOMES.get(text[1:-1], text[1:-1]))),))
 
 
-def _one(same: Sequence[KnownValue]) -> KnownValue:
-    """Return what several steps give under one name; it is called as by those that have words for it."""
-    worded = [value for value in same if value.label != value.name] or same
-    first, steps = worded[0], {value.step for value in worded} - {""}
+def _one(variants: Sequence[KnownValue]) -> KnownValue:
+    """Merge the values that several steps set under one name, preferring those that have a label."""
+    labelled = [value for value in variants if value.label != value.name] or variants
+    first, steps = labelled[0], {value.step for value in labelled} - {""}
     label = f"{first.label} ({steps.pop()})" if len(steps) == 1 else first.label
-    kind = first.kind if len({value.kind for value in same}) == 1 else ANY
+    kind = first.kind if len({value.kind for value in variants}) == 1 else ANY
     choices = (
-        tuple(dict(choice for value in (*same, *worded) for choice in value.choices).items()) if kind in _CHOSEN else ()
+        tuple(dict(choice for value in (*variants, *labelled) for choice in value.choices).items())
+        if kind in _CHOSEN
+        else ()
     )
-    unit = first.unit if len({value.unit for value in same}) == 1 else ""
-    limits = first.limits if len({value.limits for value in same}) == 1 else (None, None)
+    unit = first.unit if len({value.unit for value in variants}) == 1 else ""
+    limits = first.limits if len({value.limits for value in variants}) == 1 else (None, None)
     columns = first.columns if kind == "rows" else ()
-    is_whole = all(one.is_whole for one in same)
-    source = tuple(dict(choice for value in (*same, *worded) for choice in value.source_choices).items())
+    is_whole = all(variant.is_whole for variant in variants)
+    source = tuple(dict(choice for value in (*variants, *labelled) for choice in value.source_choices).items())
     return KnownValue(first.name, label, kind, choices, "", columns, unit, limits, is_whole, source)
 
 
 def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
-    """Yield a result under the name that a mapping gives it; of the product's own work what there are words for."""
+    """Yield a result under its mapped name. For a built-in service task, yield only what `RESULTS` labels."""
     if value is not None:
         yield replace(value, name=name)
         return
-    told = {known: said for known, said in RESULTS.items() if known == name or known.startswith(f"{name}.")}
-    for known, (label, kind) in told.items():
-        choices = tuple((code, str(words)) for code, words in OUTCOMES.items()) if kind == "choice" else ()
-        yield KnownValue(known, str(label), kind, choices, translated(element.name))
-    if not told and (element.work is None or element.work.type.text not in WORK):
+    service_results = {
+        path: description for path, description in RESULTS.items() if path == name or path.startswith(f"{name}.")
+    }
+    for path, (label, kind) in service_results.items():
+        choices = (
+            tuple((code, str(outcome_label)) for code, outcome_label in OUTCOMES.items()) if kind == "choice" else ()
+        )
+        yield KnownValue(path, str(label), kind, choices, translated(element.name))
+    if not service_results and (element.work is None or element.work.type.text not in WORK):
         yield KnownValue(name, name, step=translated(element.name))
 
 
 def _told(value: KnownValue) -> ToldValue:
     choices: list[Choice] = [{"value": code, "label": label} for code, label in value.choices]
-    is_given = all(one.name != value.name for one in _beginning())
+    is_given = all(start_value.name != value.name for start_value in _beginning())
     return ToldValue(
         value=value.name,
         label=value.label,
@@ -373,7 +391,7 @@ def _told(value: KnownValue) -> ToldValue:
 
 
 def _kind_of(field: Field) -> str:
-    """Return the kind of a field's value; empty where conditions cannot compare it."""
+    """Return the kind of a field's value, or an empty string if conditions cannot compare it."""
     if field.type is FieldType.DATETIME:
         return "date" if field.subtype == "date" else ""
     kind = _KINDS.get(field.type, "")

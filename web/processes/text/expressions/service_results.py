@@ -1,4 +1,4 @@
-"""What the product's own work and the messages between processes give, in words: for conditions that ask for it."""
+"""Labels for the results of built-in service tasks and messages, which conditions can use."""
 
 from __future__ import annotations
 
@@ -22,4 +22,4 @@ RESULTS: Final[dict[str, tuple[LazyString, str]]] = {
     "review.outcome": (_l("Outcome of the review"), "choice"),
     "review.final": (_l("The outcome of the review is final"), "yes-no"),
 }
-"""Words and kind by the name that conditions use; a choice is one of the outcomes of resolutions."""
+"""The label and kind of each result, by variable name. A choice is the outcome of a resolution."""

@@ -1,8 +1,8 @@
-"""Finds and describes in words what the rules of a decision table do not show.
+"""Analyses a decision table for problems that its rules do not make obvious.
 
-It reports the cases that no rule matches and their result, values that never occur, and rules that never apply. The
-constants of a column divide its values into a few groups, so trying one value of each group is as good as trying all.
-The analysis claims nothing about a cell that tests more than constants.
+The analysis reports the cases that no rule matches and their result, values that never occur, and rules that never
+apply. The constants of a column divide its values into a few groups, so testing one value of each group is as good as
+testing all. The analysis claims nothing about a cell that tests more than constants.
 """
 
 from __future__ import annotations
@@ -40,12 +40,15 @@ _KINDS: Final = {"number": NUMBER, "date": DATE, "yes-no": YES_NO, "choice": TEX
 _LISTING: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 
 Fits = frozenset[int]
-"""The values of a column that a cell lets pass, by their numbers."""
+"""The indexes of the column's sample values that a cell matches."""
 
 
 @dataclass(frozen=True)
 class Axis:
-    """A column with one value of each group that its cells tell apart, rising; `named` are those that cells write."""
+    """A column with one sample value from each group that its cells distinguish, in ascending order.
+
+    `named` holds the constants that appear in the cells.
+    """
 
     name: str
     kind: str
@@ -55,53 +58,58 @@ class Axis:
 
     @cached_property
     def expected(self) -> frozenset[int]:
-        """The values that people would miss: no part of what is counted, nothing below zero unless it is named."""
+        """The indexes of the values that the rules should cover.
+
+        Fractions of counted things are excluded, and so are negative numbers unless a cell or a limit has one.
+        """
         if self.kind != NUMBER:
             return frozenset(range(len(self.values)))
-        least = min([Decimal(0), *(one for one in self._marks if isinstance(one, Decimal))])
-        numbers = [Decimal(str(one)) for one in self.values]
+        least = min([Decimal(0), *(boundary for boundary in self._marks if isinstance(boundary, Decimal))])
+        numbers = [Decimal(str(sample)) for sample in self.values]
         unit = (self.source.unit if self.source else "") or unit_in(self.name)
-        counted = (self.source is not None and self.source.is_whole) or (unit and BAHT not in unit and unit != "คะแนน")
+        is_count = (self.source is not None and self.source.is_whole) or (unit and BAHT not in unit and unit != "คะแนน")
 
-        def is_there(at: int) -> bool:
+        def can_occur(at: int) -> bool:
             if least == 0 and (numbers[at] < 0 and (at + 1 == len(numbers) or numbers[at + 1] <= 0)):
                 return False
             between = numbers[at] not in self._marks and 0 < at < len(numbers) - 1
-            return not (counted and between) or floor(numbers[at - 1]) + 1 < numbers[at + 1]
+            return not (is_count and between) or floor(numbers[at - 1]) + 1 < numbers[at + 1]
 
-        return frozenset(filter(is_there, range(len(numbers))))
+        return frozenset(filter(can_occur, range(len(numbers))))
 
     def inner(self, part: frozenset[int]) -> frozenset[int]:
-        """Return those of some values that have others on both sides."""
-        runs = self._runs(part) if self.kind in {NUMBER, DATE} and part else ()
-        inside = (run for run in runs if min(self.expected) < run[0] and run[-1] < max(self.expected))
-        return frozenset(at for run in inside for at in run)
+        """Return the indexes in `part` that have other expected values on both sides."""
+        spans = self._runs(part) if self.kind in {NUMBER, DATE} and part else ()
+        inside = (span for span in spans if min(self.expected) < span[0] and span[-1] < max(self.expected))
+        return frozenset(index for span in inside for index in span)
 
     def words(self, part: frozenset[int]) -> str:
-        """Return some of the values in words."""
+        """Describe the values at the given indexes."""
         if self.kind in {NUMBER, DATE}:
-            return f" {_('or')} ".join(self._span(run[0], run[-1]) for run in self._runs(part))
-        return ", ".join(self._one(self.values[at]) for at in sorted(part))
+            return f" {_('or')} ".join(self._span(span[0], span[-1]) for span in self._runs(part))
+        return ", ".join(self._one(self.values[index]) for index in sorted(part))
 
     @cached_property
     def _marks(self) -> frozenset[object]:
         return self.named.union(self.source.limits if self.source else ()) - {None}
 
     def _runs(self, part: frozenset[int]) -> Iterator[list[int]]:
-        for inside, run in groupby(sorted(self.expected), key=part.__contains__):
+        for inside, span in groupby(sorted(self.expected), key=part.__contains__):
             if inside:
-                yield list(run)
+                yield list(span)
 
     def _span(self, first: int, last: int) -> str:
-        low, high = (self.kind == DATE or self.values[at] in self._marks for at in (first, last))
+        includes_first, includes_last = (
+            self.kind == DATE or self.values[index] in self._marks for index in (first, last)
+        )
         bounds = []
         if first > 0:
-            bounds.append((">=", self.values[first]) if low else (">", self.values[first - 1]))
+            bounds.append((">=", self.values[first]) if includes_first else (">", self.values[first - 1]))
         if last < len(self.values) - 1:
-            bounds.append(("<=", self.values[last]) if high else ("<", self.values[last + 1]))
-        if first == last and low and (self.kind == NUMBER or len(bounds) > 1):
+            bounds.append(("<=", self.values[last]) if includes_last else ("<", self.values[last + 1]))
+        if first == last and includes_first and (self.kind == NUMBER or len(bounds) > 1):
             return self._one(self.values[first])
-        return f" {_('and')} ".join(f"{_(COMPARISONS[sign])} {self._one(value)}" for sign, value in bounds)
+        return f" {_('and')} ".join(f"{_(COMPARISONS[operator])} {self._one(value)}" for operator, value in bounds)
 
     def _one(self, value: object) -> str:
         if isinstance(value, dt.date):
@@ -115,14 +123,18 @@ class Axis:
 
 
 def gap_words(axes: Sequence[Axis], part: Sequence[frozenset[int]]) -> str:
-    """Return a case by the columns that matter in it."""
-    said = [f"“{axis.name}” {axis.words(own)}" for axis, own in zip(axes, part, strict=True) if own != axis.expected]
-    return " · ".join(said) or str(_("any"))
+    """Describe an unmatched case by the columns that restrict it."""
+    restrictions = [
+        f"“{axis.name}” {axis.words(indexes)}"
+        for axis, indexes in zip(axes, part, strict=True)
+        if indexes != axis.expected
+    ]
+    return " · ".join(restrictions) or str(_("any"))
 
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """Something to know of a rule, or of its cell in a column; of the whole table without either."""
+    """A finding about a rule or one of its cells. Without `rule` and `column`, it is about the whole table."""
 
     message: str
     remedy: str = ""
@@ -135,26 +147,30 @@ class _TooLarge(Exception):
 
 
 def otherwise_of(grid: Grid) -> str:
-    """Say what comes of a table when no rule fits."""
-    said = [(heading_of(one), shown_cell(one.otherwise, one.type, is_test=False)) for one in grid.outputs]
-    if any(value for _name, value in said):
-        return " · ".join(f"{name}: {value or '–'}" if len(said) > 1 else value for name, value in said)
+    """Describe the result of a table when no rule matches."""
+    defaults = [
+        (heading_of(column), shown_cell(column.otherwise, column.type, is_test=False)) for column in grid.outputs
+    ]
+    if any(value for _name, value in defaults):
+        return " · ".join(f"{name}: {value or '–'}" if len(defaults) > 1 else value for name, value in defaults)
     if grid.hit_policy in _LISTING and grid.aggregation in {"", "COUNT"}:
         return "0" if grid.aggregation else str(_("an empty list"))
     return str(_("no result: the value stays empty"))
 
 
 def remarks_on(grid: Grid, known: Known) -> list[Remark]:
-    """Return the values that a column's source never has, the rules that never decide, and what no rule fits."""
-    found: list[Remark] = []
+    """Return remarks on impossible values, rules that never decide, and cases that no rule matches."""
+    remarks: list[Remark] = []
     try:
-        found.extend(_Table(grid, known).remarks())
+        remarks.extend(_Table(grid, known).remarks())
     except _TooLarge:
-        found.append(Remark(_("The table is too large to check whether every rule can be reached.")))
-    return found
+        remarks.append(Remark(_("The table is too large to check whether every rule can be reached.")))
+    return remarks
 
 
 class _Table:
+    """The analysis of one table, with a limit on the work that it may do."""
+
     def __init__(self, grid: Grid, known: Known) -> None:
         self._grid = grid
         self._rules = [rule for rule in grid.rules if len(rule.inputs) == len(grid.inputs)]
@@ -163,23 +179,33 @@ class _Table:
         self._axes: list[Axis] = []
 
     def remarks(self) -> Iterator[Remark]:
-        columns = [self._column(place, column) for place, column in enumerate(self._grid.inputs)]
+        columns = [self._column(index, column) for index, column in enumerate(self._grid.inputs)]
         numbers = {rule.id: number for number, rule in enumerate(self._grid.rules, start=1)}
-        cells = [[fits[rule.inputs[place]] for place, (_all, fits) in enumerate(columns)] for rule in self._rules]
-        sure = {at: [cell for cell in row if cell is not None] for at, row in enumerate(cells) if None not in row}
+        cells = [[matches[rule.inputs[index]] for index, (_all, matches) in enumerate(columns)] for rule in self._rules]
+        constant_rules = {
+            index: [cell for cell in row if cell is not None] for index, row in enumerate(cells) if None not in row
+        }
         policy = self._grid.hit_policy
-        for at, (rule, row) in enumerate(zip(self._rules, cells, strict=True)):
+        for index, (rule, row) in enumerate(zip(self._rules, cells, strict=True)):
             number = numbers[rule.id]
-            for column, source, text, fits in zip(self._grid.inputs, self._sources, rule.inputs, row, strict=True):
-                if never := _never(text, column, source, fits):
+            for column, source, text, matches in zip(self._grid.inputs, self._sources, rule.inputs, row, strict=True):
+                if impossible := _never(text, column, source, matches):
                     facts = {
                         "number": number,
                         "name": translated(column.label) or (source.label if source else column.text),
                     }
-                    message = _("Rule %(number)s: “%(name)s” is never %(value)s.", value=never, **facts)
+                    message = _("Rule %(number)s: “%(name)s” is never %(value)s.", value=impossible, **facts)
                     yield Remark(message, _("Write a value that it can have."), rule.id, column.id)
-            widest = [whole if fits is None else fits for fits, (whole, _fits) in zip(row, columns, strict=True)]
-            rivals = [one for other, one in sure.items() if other < at or (policy == "UNIQUE" and other > at)]
+            # A cell that cannot be analysed is assumed to match every value.
+            widest = [
+                all_values if matches is None else matches
+                for matches, (all_values, _matches) in zip(row, columns, strict=True)
+            ]
+            rivals = [
+                rival
+                for other, rival in constant_rules.items()
+                if other < index or (policy == "UNIQUE" and other > index)
+            ]
             if not all(widest):
                 message = _("Rule %(number)s is never reached: no value matches it.", number=number)
                 yield Remark(message, _("Correct its cells, or remove it."), rule.id)
@@ -189,87 +215,97 @@ class _Table:
             elif policy == "UNIQUE" and self._is_covered(widest, rivals):
                 message = _("Rule %(number)s never decides: another one always matches, too.", number=number)
                 yield Remark(message, _("Correct its cells, or remove it."), rule.id)
-        looked_at = {column.text for column in self._grid.inputs}
-        if policy not in _LISTING and len(sure) == len(cells) > 0 and len(looked_at) == len(columns):
-            yield from self._gaps(list(sure.values()))
+        input_expressions = {column.text for column in self._grid.inputs}
+        if policy not in _LISTING and len(constant_rules) == len(cells) > 0 and len(input_expressions) == len(columns):
+            yield from self._gaps(list(constant_rules.values()))
 
     def _gaps(self, rules: Sequence[Sequence[Fits]]) -> Iterator[Remark]:
-        """Yield what no rule fits; where the table has a result for that, only what lies between its rules."""
-        left = self._uncovered([axis.expected for axis in self._axes], rules)
-        if any(one.otherwise for one in self._grid.outputs):
-            left = [
-                [*part[:at], between, *part[at + 1 :]]
-                for part in left
-                for at, axis in enumerate(self._axes)
-                if (between := axis.inner(part[at]))
+        """Yield the cases that no rule matches. If the table has a default, yield only gaps between its rules."""
+        gaps = self._uncovered([axis.expected for axis in self._axes], rules)
+        if any(output.otherwise for output in self._grid.outputs):
+            gaps = [
+                [*part[:index], between, *part[index + 1 :]]
+                for part in gaps
+                for index, axis in enumerate(self._axes)
+                if (between := axis.inner(part[index]))
             ]
-        said = list(dict.fromkeys(gap_words(self._axes, part) for part in left if all(part)))
+        descriptions = list(dict.fromkeys(gap_words(self._axes, part) for part in gaps if all(part)))
         remedy = _("Add a rule for this, or widen one. Otherwise, the default result applies.")
-        for words in said[:_MOST_GAPS]:
-            yield Remark(_("No rule matches this case: %(case)s", case=words), remedy)
-        if len(said) > _MOST_GAPS:
-            yield Remark(_("More cases that no rule matches: %(number)s", number=len(said) - _MOST_GAPS), remedy)
+        for description in descriptions[:_MOST_GAPS]:
+            yield Remark(_("No rule matches this case: %(case)s", case=description), remedy)
+        if len(descriptions) > _MOST_GAPS:
+            yield Remark(
+                _("More cases that no rule matches: %(number)s", number=len(descriptions) - _MOST_GAPS), remedy
+            )
 
-    def _column(self, place: int, column: GridColumn) -> tuple[Fits, dict[str, Fits | None]]:
-        """Return all values of a column, and for each of its cells those that fit; None where that is not known."""
-        texts = list(dict.fromkeys(rule.inputs[place] for rule in self._rules))
-        source = self._sources[place]
+    def _column(self, index: int, column: GridColumn) -> tuple[Fits, dict[str, Fits | None]]:
+        """Return the indexes of all sample values of a column, and those that each cell matches.
+
+        A cell that cannot be analysed gets None.
+        """
+        texts = list(dict.fromkeys(rule.inputs[index] for rule in self._rules))
+        source = self._sources[index]
         kind = column.type or (_KINDS.get(source.kind, "") if source else "")
-        plain = [text for text in (*texts, column.values) if _is_constant(text, kind)]
-        values = _values(plain, kind, source)
-        self._spend(len(values) * len(plain))
-        if column.values and column.values in plain and (allowed := _fitting(column.values, values)):
+        constants = [text for text in (*texts, column.values) if _is_constant(text, kind)]
+        values = _values(constants, kind, source)
+        self._spend(len(values) * len(constants))
+        if column.values and column.values in constants and (allowed := _fitting(column.values, values)):
             values = [value for number, value in enumerate(values) if number in allowed or value is None]
-        whole = frozenset(range(len(values)))
-        marks = {Decimal(one) for cell in plain for one in _NUMBERS.findall(cell)} if kind == NUMBER else set()
+        all_values = frozenset(range(len(values)))
+        numbers = (
+            {Decimal(literal) for cell in constants for literal in _NUMBERS.findall(cell)} if kind == NUMBER else set()
+        )
         name = translated(column.label) or (source.label if source else column.text)
-        named = {one for cell in plain for one in _texts_in(cell)} if kind == TEXT else set()
-        self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*marks, *named})))
-        return whole, {
-            text: whole if text in {"", "-"} else _fitting(text, values) if text in plain else None for text in texts
+        named = {literal for cell in constants for literal in _texts_in(cell)} if kind == TEXT else set()
+        self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*numbers, *named})))
+        return all_values, {
+            text: all_values if text in {"", "-"} else _fitting(text, values) if text in constants else None
+            for text in texts
         }
 
     def _is_covered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> bool:
-        """Tell whether other rules together fit all cases of a rule."""
+        """Return whether other rules together match all cases of a rule."""
         return not self._uncovered(rule, rivals)
 
     def _uncovered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> list[list[Fits]]:
-        """Return the cases of a rule that no other one fits: each takes its part away from what is left."""
-        left = [list(rule)]
+        """Return the cases of a rule that remain after subtracting those of each rival rule."""
+        remaining = [list(rule)]
         for rival in rivals:
-            if any(own.isdisjoint(other) for own, other in zip(rule, rival, strict=True)):
+            if any(cell.isdisjoint(other) for cell, other in zip(rule, rival, strict=True)):
                 continue
-            self._spend(len(left))
-            left = [rest for part in left for rest in _without(part, rival)]
-            if not left:
+            self._spend(len(remaining))
+            remaining = [rest for part in remaining for rest in _without(part, rival)]
+            if not remaining:
                 break
-        return left
+        return remaining
 
     def _spend(self, tries: int) -> None:
+        """Count work towards the limit, and stop the analysis if it would keep the user waiting."""
         self._tries += tries
         if self._tries > _MOST_TRIES or len(self._rules) ** 2 > 10 * _MOST_TRIES:
             raise _TooLarge
 
 
 def _without(part: Sequence[Fits], rival: Sequence[Fits]) -> Iterator[list[Fits]]:
-    shared = [own & other for own, other in zip(part, rival, strict=True)]
+    """Yield disjoint sets of cases that together cover `part` minus `rival`."""
+    shared = [cell & other for cell, other in zip(part, rival, strict=True)]
     if not all(shared):
         yield list(part)
         return
-    for place, own in enumerate(part):
-        if rest := own - shared[place]:
-            yield [*shared[:place], rest, *part[place + 1 :]]
+    for index, cell in enumerate(part):
+        if rest := cell - shared[index]:
+            yield [*shared[:index], rest, *part[index + 1 :]]
 
 
-def _never(text: str, column: GridColumn, source: KnownValue | None, fits: Fits | None) -> str:
-    """Return what a cell names that its value can never be; empty where there is nothing."""
+def _never(text: str, column: GridColumn, source: KnownValue | None, matches: Fits | None) -> str:
+    """Return the values in a cell that its input can never have, or an empty string."""
     if source is not None and source.kind == "choice" and source.choices and _is_constant(text, TEXT):
-        return ", ".join(f"“{one}”" for one in _texts_in(text) if one not in dict(source.choices))
-    return shown_cell(text, column.type, is_test=True) if fits is not None and not fits else ""
+        return ", ".join(f"“{literal}”" for literal in _texts_in(text) if literal not in dict(source.choices))
+    return shown_cell(text, column.type, is_test=True) if matches is not None and not matches else ""
 
 
 def _is_constant(text: str, kind: str) -> bool:
-    """Tell whether a cell only compares with constants of its column's kind; texts have no order here."""
+    """Return whether a cell only compares with constants of its column's kind, and does not order texts."""
     if kind == TEXT:
         rest = _TEXTS.sub("", text)
         return bool(_SIGNS.fullmatch(rest)) and not re.search(r"[<>]|\.\.", rest)
@@ -278,35 +314,46 @@ def _is_constant(text: str, kind: str) -> bool:
 
 
 def _texts_in(cell: str) -> list[str]:
-    return [json.loads(one, strict=False) for one in _TEXTS.findall(cell)]
+    return [json.loads(literal, strict=False) for literal in _TEXTS.findall(cell)]
 
 
 def _values(cells: Sequence[str], kind: str, source: KnownValue | None) -> list[object]:
-    """Return one value of each group that the cells tell apart and the source can have; any may be left empty."""
-    found: list[object] = [True, False]
+    """Return one possible value from each group that the cells distinguish, and None for an empty input."""
+    samples: list[object] = [True, False]
     if kind == TEXT:
-        named = {one for cell in cells for one in _texts_in(cell)}
-        is_chosen = source is not None and source.kind == "choice" and source.choices
-        found = [*dict(source.choices)] if source and is_chosen else [*sorted(named), "".join(named) + "…"]
+        named = {text for cell in cells for text in _texts_in(cell)}
+        is_choice = source is not None and source.kind == "choice" and source.choices
+        samples = [*dict(source.choices)] if source and is_choice else [*sorted(named), "".join(named) + "…"]
     elif kind == NUMBER:
-        least, most = source.limits if source else (None, None)
-        limits = {limit for limit in (least, most) if limit is not None}
-        marks = sorted({Decimal(one) for cell in cells for one in _NUMBERS.findall(cell)} | limits) or [Decimal(0)]
-        every = [marks[0] - 1, *marks, *((low + high) / 2 for low, high in pairwise(marks)), marks[-1] + 1]
-        found = [one for one in sorted(every) if (least is None or one >= least) and (most is None or one <= most)]
+        minimum, maximum = source.limits if source else (None, None)
+        limits = {limit for limit in (minimum, maximum) if limit is not None}
+        boundaries = sorted({Decimal(literal) for cell in cells for literal in _NUMBERS.findall(cell)} | limits) or [
+            Decimal(0)
+        ]
+        candidates = [
+            boundaries[0] - 1,
+            *boundaries,
+            *((low + high) / 2 for low, high in pairwise(boundaries)),
+            boundaries[-1] + 1,
+        ]
+        samples = [
+            number
+            for number in sorted(candidates)
+            if (minimum is None or number >= minimum) and (maximum is None or number <= maximum)
+        ]
     elif kind == DATE:
         days = {dt.date.min}
-        for written in (one for cell in cells for one in _DAYS.findall(cell)):
+        for iso_date in (day for cell in cells for day in _DAYS.findall(cell)):
             with suppress(ValueError, OverflowError):
-                days.update(dt.date.fromisoformat(written) + dt.timedelta(days=away) for away in (-1, 0, 1))
-        found = [*sorted(days)]
-    return [*found, None]
+                days.update(dt.date.fromisoformat(iso_date) + dt.timedelta(days=offset) for offset in (-1, 0, 1))
+        samples = [*sorted(days)]
+    return [*samples, None]
 
 
 def _fitting(cell: str, values: Sequence[object]) -> Fits | None:
     try:
         test = compile_unary_tests(cell)
-        fits = (test.evaluate({"?": value}, now=_NOW, zone=dt.UTC) is True for value in values)
-        return frozenset(number for number, passes in enumerate(fits) if passes)
-    except FeelError:  # the check says so
+        results = (test.evaluate({"?": value}, now=_NOW, zone=dt.UTC) is True for value in values)
+        return frozenset(number for number, passes in enumerate(results) if passes)
+    except FeelError:  # Validation reports this.
         return None

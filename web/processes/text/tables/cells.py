@@ -1,7 +1,7 @@
-"""Cells of a decision table as people write them: `เห็นชอบ, เลื่อน`, `5–10`, `> 30`, `1/10/2570`, and as FEEL has them.
+"""Converts decision table cells between FEEL and what users type: `เห็นชอบ, เลื่อน`, `5–10`, `1/10/2570`.
 
-What these words cannot say is written in FEEL behind an equals sign, and shown so. What fits its column in no way is
-kept as a text, which the check tells at its cell.
+A cell that this notation cannot express is typed and shown as FEEL after an equals sign. Input that does not suit its
+column is stored as a text, and validation reports it at the cell.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from web.processes.text.tables.ranges import bounds_in
 from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 
 Words = Mapping[str, str]
-"""What people read for the values that can be chosen, by value."""
+"""The labels of the values that can be chosen, by value."""
 TEXT, NUMBER, YES_NO, DATE = "string", "number", "boolean", "date"
 NO_WORDS: Final[Words] = MappingProxyType({})
 _ANYTHING: Final = frozenset({"", "-"})
@@ -52,18 +52,18 @@ _EARLIEST_BUDDHIST: Final = 2400
 
 
 def plain_words(choices: Iterable[tuple[str, str]]) -> Words:
-    """Return the choices whose words can stand in a cell: each means one value, and holds no sign of ours."""
+    """Return the choices whose labels can be typed in a cell: those that are unique and have no cell syntax."""
     found = {value: " ".join(words.split()) for value, words in choices}
-    said = [*found, *found.values()]
+    label = [*found, *found.values()]
     return {
         value: words
         for value, words in found.items()
-        if words and words[0] not in '="-' and "," not in words and said.count(words) == 1
+        if words and words[0] not in '="-' and "," not in words and label.count(words) == 1
     }
 
 
 def words_of(column: GridColumn, known: Known) -> Words:
-    """Return what people read for the values that a column's value can have."""
+    """Return the labels of the values that a column can have."""
     return plain_words(known[column.text].choices) if column.text in known else NO_WORDS
 
 
@@ -79,31 +79,33 @@ def allowed_texts(column: GridColumn) -> list[str]:
 
 
 def unit_of(column: GridColumn, known: Known) -> str:
-    """Return what may stand behind the numbers of a column: the unit of its value, else that which its name says."""
+    """Return the unit that may follow a column's numbers, from its variable or else from its heading."""
     return (known[column.text].unit if column.text in known else "") or unit_in(column.label or column.text)
 
 
 def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known | None = None) -> list[str]:
-    """Return the cells of a rule for reading: tests of `known` values, or what comes of the rule."""
+    """Format a rule's cells for reading. They are input tests if the known values are passed, else outputs."""
     is_test = known is not None
-    shown = (
+    formatted = (
         shown_cell(text, column.type, is_test=is_test, words=words_of(column, known or {}))
         for column, text in zip(columns, cells, strict=False)
     )
-    told = (with_commas(text) if column.type == NUMBER else text for column, text in zip(columns, shown, strict=False))
-    return [text or (str(_("any")) if is_test else "–") for text in told]
+    with_separators = (
+        with_commas(text) if column.type == NUMBER else text for column, text in zip(columns, formatted, strict=False)
+    )
+    return [text or (str(_("any")) if is_test else "–") for text in with_separators]
 
 
 def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) -> str:
-    """Return a cell as people read it; a test is that of an input, which may name several values."""
+    """Convert a FEEL cell to the user's notation. A test is an input cell, and may list several values."""
     text = " ".join(text.split())
     if text in _ANYTHING:
         return ""
     span = _RANGES[kind].fullmatch(text) if is_test and kind in _VALUES else None
     if span or (kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text)):
         text = _shown_range(*span.groups()) if span else text
-        for sign, written in _SIGNS:
-            text = text.replace(written, sign)
+        for symbol, operator in _SIGNS:
+            text = text.replace(operator, symbol)
         return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
@@ -111,7 +113,7 @@ def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) 
 
 
 def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORDS, unit: str = "") -> str:
-    """Return as FEEL what somebody has typed into a cell; `unit` may stand behind its numbers."""
+    """Convert the text typed into a cell to FEEL. `unit` may follow its numbers."""
     typed = typed.strip()
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
@@ -121,20 +123,20 @@ def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORD
     if kind == YES_NO:
         return _truth(typed) or _quoted(typed)
     if kind == TEXT:
-        values = {said: value for value, said in words.items()}
+        values = {label: value for value, label in words.items()}
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
         return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
     plain = _plain(typed, kind, unit)
     if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
         return plain
-    tests = [_written_bounds(one, kind, unit) for one in _OR.split(typed)]
+    tests = [_written_bounds(alternative, kind, unit) for alternative in _OR.split(typed)]
     return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
 
 
 def value_of(
     typed: str, kind: str, evaluate: Callable[[str], object], words: Words = NO_WORDS, unit: str = ""
 ) -> object:
-    """Return the value that somebody has typed for a try; `evaluate` answers FEEL."""
+    """Parse a value that the user typed to try out a table. `evaluate` evaluates a FEEL expression."""
     text = typed.strip()
     if not text:
         return None
@@ -142,22 +144,22 @@ def value_of(
         return evaluate(text[1:])
     if kind in {TEXT, YES_NO}:
         truth = {"true": True, "false": False}.get(_truth(text)) if kind == YES_NO else None
-        return truth if truth is not None else next((value for value, said in words.items() if said == text), text)
+        return truth if truth is not None else next((value for value, label in words.items() if label == text), text)
     if kind == DATE:
-        found = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
-        return dt.date(int(found[1]), int(found[2]), int(found[3])) if found else text
+        match = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
+        return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else text
     number = plain_figures(text, unit or BAHT)
     return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
 
 
-def _shown_texts(text: str, words: Words, *, is_test: bool) -> str:
+def _shown_texts(text: str, labels: Words, *, is_test: bool) -> str:
     if not _LITERALS.fullmatch(text):
         return f"={text}"
     items = [str(json.loads(item)) for item in _ONE.findall(text)]
     plain = all(item and item == item.strip() and item[0] not in '="-' for item in items)
     if not plain or (is_test and any("," in item for item in items)) or (not is_test and len(items) > 1):
         return text
-    return ", ".join(words.get(item, item) for item in items)
+    return ", ".join(labels.get(item, item) for item in items)
 
 
 def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
@@ -167,9 +169,9 @@ def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
 
 
 def _written_bounds(typed: str, kind: str, unit: str) -> str:
-    """Return as FEEL the limits that are said in words or by a dash; empty where they cannot be read."""
+    """Convert limits written as a phrase or with a dash to FEEL, or return "" if they cannot be parsed."""
     bounds = bounds_in(" ".join(plain_digits(typed).split()))
-    values = _plain("–".join(value for _sign, value in bounds), kind, unit)
+    values = _plain("–".join(value for _operator, value in bounds), kind, unit)
     if len(bounds) == 1:
         return f"{bounds[0][0]} {values}".strip() if _RESULTS[kind].fullmatch(values) else ""
     span = _SPANS[kind].fullmatch(values)
@@ -179,10 +181,10 @@ def _written_bounds(typed: str, kind: str, unit: str) -> str:
 
 
 def _plain(typed: str, kind: str, unit: str) -> str:
-    """Return numbers and days as FEEL writes them, with its signs."""
+    """Rewrite numbers, dates and comparison symbols in FEEL syntax."""
     text = plain_digits(typed)
-    for sign, written in _SIGNS:
-        text = text.replace(sign, written)
+    for symbol, operator in _SIGNS:
+        text = text.replace(symbol, operator)
     if kind == DATE:
         return _DAY.sub(_written_day, text)
     return plain_figures(text, unit or BAHT)
@@ -193,17 +195,17 @@ def _quoted(text: str) -> str:
 
 
 def _truth(typed: str) -> str:
-    """Return `true` or `false`, empty for what is neither."""
-    known = {"yes": "true", "no": "false", str(_("yes")): "true", str(_("no")): "false"}
-    return known.get(typed.lower(), typed if typed in {"true", "false"} else "")
+    """Return `true` or `false`, or an empty string if the text means neither."""
+    literals = {"yes": "true", "no": "false", str(_("yes")): "true", str(_("no")): "false"}
+    return literals.get(typed.lower(), typed if typed in {"true", "false"} else "")
 
 
-def _written_day(found: re.Match[str]) -> str:
-    """Return a day as FEEL writes it; one that there is not stays as it was typed, and the check says so."""
-    day, month, year = (int(part) for part in found.groups())
+def _written_day(match: re.Match[str]) -> str:
+    """Convert a matched date to FEEL. An impossible date is left as typed, for validation to report."""
+    day, month, year = (int(part) for part in match.groups())
     year = from_either_era(year)
     try:
         date = dt.date(to_common_year(year) if year >= _EARLIEST_BUDDHIST else year, month, day)
     except ValueError:
-        return found[0]
+        return match[0]
     return f'date("{date.isoformat()}")'

@@ -1,4 +1,4 @@
-"""The decisions of a process for reading: the cells of tables in words, columns by what their values are called."""
+"""Prepares a process's decisions for reading, with formatted cells and labelled columns."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from web.processes.text.tables.legend import Legend, legend_of
 
 @dataclass(frozen=True, slots=True)
 class ToldDecision(WrittenDecision):
-    """A decision with what the rules of its table do not show."""
+    """A decision table with its default result, the remarks of its analysis, and its legend."""
 
     otherwise: str = ""
     remarks: Sequence[Remark] = ()
@@ -25,7 +25,7 @@ class ToldDecision(WrittenDecision):
 
 
 def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
-    """Return the decisions among the files; what is no table stays as it is written."""
+    """Describe the decisions in the files. A decision that is not a table is returned unchanged."""
     grids = {grid.id: grid for grid in _grids(files)}
     values = KnownValues(processes, files)
     return [
@@ -43,23 +43,25 @@ def _grids(files: Mapping[str, bytes]) -> Iterator[Grid]:
                 yield from DecisionGrids(content, name).grids()
 
 
-def _told(decision: WrittenDecision, grid: Grid, known: Known) -> WrittenDecision:
+def _told(decision: WrittenDecision, grid: Grid, known_values: Known) -> WrittenDecision:
     if decision.table is None:
         return decision
-    looked_at = [known[column.text].label if column.text in known else column.text for column in grid.inputs]
+    input_labels = [
+        known_values[column.text].label if column.text in known_values else column.text for column in grid.inputs
+    ]
     headings = [translated(column.label) for column in grid.inputs]
     inputs = tuple(
         (heading or value, value if heading and heading != value else "")
-        for heading, value in zip(headings, looked_at, strict=True)
+        for heading, value in zip(headings, input_labels, strict=True)
     )
     rules = tuple(
         replace(
             written,
-            inputs=tuple(told_cells(grid.inputs, rule.inputs, known)),
+            inputs=tuple(told_cells(grid.inputs, rule.inputs, known_values)),
             outputs=tuple(map(translated, told_cells(grid.outputs, rule.outputs))),
         )
         for written, rule in zip(decision.table.rules, grid.rules, strict=True)
     )
     table = replace(decision.table, inputs=inputs, outputs=tuple(map(translated, decision.table.outputs)), rules=rules)
-    remarks = remarks_on(grid, known)
+    remarks = remarks_on(grid, known_values)
     return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks, legend_of(grid))
