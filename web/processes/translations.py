@@ -111,15 +111,19 @@ def _url(**changes: object) -> str:
 
 def _rows(read: Reading) -> tuple[str, list[Row]]:
     if draft_id := request.args.get("draft", type=int):
-        title, texts = read.drafts.get(draft_id).title, source_texts(read.drafts.files(draft_id))
+        title = read.drafts.get(draft_id).title
+        texts = source_texts(read.drafts.files(draft_id))
     elif version_id := request.args.get("definition", type=int):
         version = read.deployments.get(version_id)
-        title, texts = translated(version.name) or version.key, source_texts(read.deployments.files(version_id))
+        title = translated(version.name) or version.key
+        texts = source_texts(read.deployments.files(version_id))
     else:
-        title, texts = "", [one.title for one in read_ladders(read.session).ladders.values() if has_thai(one.title)]
+        title = ""
+        texts = [policy.title for policy in read_ladders(read.session).ladders.values() if has_thai(policy.title)]
         for version in read.deployments.find(latest_only=True, limit=MOST_CHOICES):
             texts += source_texts(read.deployments.files(version.id))
-    catalogue, rows = custom.current_catalogue(read.session), []
+    catalogue = custom.current_catalogue(read.session)
+    rows = []
     for key, text in {source_key(text): text for text in texts}.items():
         english = catalogue.find(text) or ""
         rows.append(Row(f"text-{hashlib.sha256(key.encode()).hexdigest()[:16]}", text, english, english))

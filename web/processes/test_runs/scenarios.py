@@ -50,7 +50,8 @@ def require_scenarios(draft_id: int) -> None:
     with reading() as read:
         if not scenarios_of(read.session, draft_id):
             return
-        files, outcomes = name_of_files(read.drafts.files(draft_id)), play_scenarios(read, draft_id)
+        files = name_of_files(read.drafts.files(draft_id))
+        outcomes = play_scenarios(read, draft_id)
 
     def record_outcomes(uow: UnitOfWork) -> bool:
         note_outcomes(uow.session, outcomes, files)
@@ -65,7 +66,8 @@ def require_scenarios(draft_id: int) -> None:
 @requires_role(ADMINISTRATOR)
 def keep_scenario(draft_id: int) -> Response:
     """Save the current test run and its result as a named scenario."""
-    name, person = whole(" ".join(request.form.get("name", "").split()), LONGEST_NAME), current_user.person_id
+    name = whole(" ".join(request.form.get("name", "").split()), LONGEST_NAME)
+    person = current_user.person_id
     back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
         stored_run = in_hand(read, draft_id)
@@ -99,7 +101,8 @@ def keep_scenario(draft_id: int) -> Response:
 @requires_role(ADMINISTRATOR)
 def act_on_scenarios(draft_id: int, act: str) -> Response:
     """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
-    scenario_id, person = request.form.get("scenario", 0, type=int), current_user.person_id
+    scenario_id = request.form.get("scenario", 0, type=int)
+    person = current_user.person_id
     with reading() as read:
         draft = read.drafts.get(draft_id)
         chosen = next(
@@ -116,7 +119,8 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
     elif chosen is not None and act == "remove":
         transact(lambda uow: remove_scenario(uow.session, draft_id, scenario_id))
     elif chosen is not None:
-        script, revision = chosen.script, draft.revision
+        script = chosen.script
+        revision = draft.revision
         transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
         return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)

@@ -80,7 +80,8 @@ def _by_example(trial_run: Trial, answer: Answer) -> Answer:
 def try_draft(draft_id: int) -> Answered:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
     with reading() as read:
-        draft, stored_run = read.drafts.get(draft_id), find_trial(read.session, draft_id, current_user.person_id)
+        draft = read.drafts.get(draft_id)
+        stored_run = find_trial(read.session, draft_id, current_user.person_id)
         if stored_run is None or request.args.get("begin"):
             form = begin_form(read, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
@@ -109,7 +110,8 @@ def begin_draft_trial(draft_id: int) -> Answered:
         script = None if form.errors else _beginning(read, form)
         if script is None or form.errors:
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
-    person, revision = current_user.person_id, draft.revision
+    person = current_user.person_id
+    revision = draft.revision
     transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
     return _to_trial(draft_id)
 

@@ -154,7 +154,8 @@ def stuck_path(problem: Problem, names: Mapping[str, str]) -> StuckPath | None:
     """Return a problem's path in the reader's language, or None if it has none."""
     if not isinstance(problem, StuckProblem):
         return None
-    path, last = problem.path, problem.path[-1]
+    path = problem.path
+    last = problem.path[-1]
     process_id = next(step.process_id for step in reversed(path) if step.element_id == problem.element_id)
     ids = [
         element_id for step in path if step.process_id == process_id for element_id in (step.element_id, *step.flows)
@@ -275,7 +276,8 @@ def _own_words(name: str, value: str) -> str:
 
 def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
     """Describe one problem. `names` are the names of the elements, by ID."""
-    message, remedy = problem.message, problem.remedy
+    message = problem.message
+    remedy = problem.remedy
     rule = rules().get(problem.rule)
     if rule is not None:
         facts = {name: _fact(name, value, names) for name, value in problem.facts.items()}

@@ -50,11 +50,10 @@ def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
     tasks: dict[str, list[tuple[Element, tuple[str, str]]]] = {name: [] for name in names}
     for element, assignee in _tasks(processes):
         tasks.setdefault(element.lane or "", []).append((element, assignee))
-    owners = {
-        lane: owner
-        for lane, own in tasks.items()
-        if lane and (owner := _owner(lane, [assignee for _e, assignee in own]))
-    }
+    owners: dict[str, Owner] = {}
+    for lane, lane_tasks in tasks.items():
+        if lane and (owner := _owner(lane, [assignee for _element, assignee in lane_tasks])):
+            owners[lane] = owner
     strays = [
         Stray(id=element.id, lane=lane, text=_told(element, lane, role))
         for lane, owner in owners.items()
@@ -74,9 +73,8 @@ def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choic
         for role in choices["roles"]
         if role["value"] not in roles_with_lane
     ]
-    return {
-        words: found for words, found in ((str(_("Existing lanes")), existing), (str(_("Add a lane")), new)) if found
-    }
+    groups = ((str(_("Existing lanes")), existing), (str(_("Add a lane")), new))
+    return {heading: options for heading, options in groups if options}
 
 
 def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
@@ -99,7 +97,9 @@ def _tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, tuple[str, s
     for process in processes:
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
-            assignee = read_who(f"={groups.text}" if groups.is_feel else groups.text) if groups is not None else None
+            if groups is None:
+                continue
+            assignee = read_who(f"={groups.text}" if groups.is_feel else groups.text)
             if assignee is not None and find_role(assignee[0]) is not None:
                 yield element, assignee
 

@@ -136,11 +136,11 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
     """Describe each step of a repair in a sentence. `places` maps each token to its element ID and items."""
     return [
         _step(
-            str(step.act),
-            [places[token] for token in step.tokens if token in places],
-            step.to,
-            describe_values(step.variables) if step.variables else "",
-            names,
+            act=str(step.act),
+            at=[places[token] for token in step.tokens if token in places],
+            to=step.to,
+            data=describe_values(step.variables) if step.variables else "",
+            names=names,
             basis=translated(step.basis),
         )
         for step in plan.steps
@@ -152,11 +152,11 @@ def done_words(details: Mapping[str, Any], names: Names, describe_values: Say) -
     steps = details.get("steps", ())
     return "; ".join(
         _step(
-            step["act"],
-            _places(step),
-            step.get("to", ""),
-            describe_values(step.get("variables", {})),
-            names,
+            act=step["act"],
+            at=_places(step),
+            to=step.get("to", ""),
+            data=describe_values(step.get("variables", {})),
+            names=names,
             basis=step.get("basis", ""),
         )
         for step in steps

@@ -29,7 +29,8 @@ class StepOrder:
                 bits = old_bits = self._before[name]
                 for predecessor in predecessors[name]:
                     bits |= bits_with_children[predecessor] | self._before[predecessor]
-                self._before[name], changed = bits, changed or bits != old_bits
+                self._before[name] = bits
+                changed = changed or bits != old_bits
 
     def before(self, step: str, *, but: Iterable[str] = ()) -> int:
         """Return the bit set of the steps that may precede `step`, excluding itself and those in `but`."""
@@ -42,7 +43,8 @@ def _in_order(predecessors: dict[str, list[str]]) -> list[str]:
     for name, earlier in predecessors.items():
         for predecessor in earlier:
             successors[predecessor].append(name)
-    finished, seen = list[str](), set[str]()
+    finished = list[str]()
+    seen = set[str]()
     stack = [(name, False) for name in sorted(predecessors, key=lambda name: not predecessors[name])]
     while stack:
         name, is_done = stack.pop()
@@ -61,7 +63,8 @@ def steps_before(process: Process, element_id: str) -> Sequence[str]:
 
 def walk_back(process: Process, element_id: str) -> Iterator[str]:
     """Yield the steps of `steps_before` lazily, for callers that need only the nearest."""
-    visited, queue = set[str](), deque([element_id])
+    visited = set[str]()
+    queue = deque([element_id])
     while queue:
         name = queue.popleft()
         if name in visited:

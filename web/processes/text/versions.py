@@ -76,7 +76,9 @@ class VersionWords:
 
     def __init__(self, read: Reading, bundle: Bundle) -> None:
         files = {name: file.content for name, file in bundle.files.items()}
-        self._read, self._process, self._files = read, bundle.process, files
+        self._read = read
+        self._process = bundle.process
+        self._files = files
         self._known = KnownValues([bundle.process], files)
         note_offices(read, self._files)
         self._names = names_in(files)
@@ -118,11 +120,12 @@ class VersionWords:
         if user_task is None:
             return ""
         settings = {"user_task.candidate_groups": user_task.candidate_groups, "user_task.due_date": user_task.due_date}
-        return " · ".join(
-            f"{fact_words(fact)}: {self.value(fact, f'={said.text}' if said.is_feel else said.text, element_id)}"
-            for fact, said in settings.items()
-            if said is not None
-        )
+        descriptions: list[str] = []
+        for fact, expression in settings.items():
+            if expression is not None:
+                text = f"={expression.text}" if expression.is_feel else expression.text
+                descriptions.append(f"{fact_words(fact)}: {self.value(fact, text, element_id)}")
+        return " · ".join(descriptions)
 
     def over(self, source: str, target: str, other: VersionWords) -> str:
         """Return the first step of a route from `source` to `target` whose steps the other version lacks."""
@@ -156,9 +159,8 @@ class VersionWords:
     def _taken(self, flow_id: str) -> tuple[bool, str]:
         """Return whether a path is the default, and the text of its condition."""
         flow = self._process.flows[flow_id]
-        return self._process.elements[
-            flow.source
-        ].default_flow == flow_id, flow.condition.text if flow.condition else ""
+        is_default = self._process.elements[flow.source].default_flow == flow_id
+        return is_default, flow.condition.text if flow.condition else ""
 
     def _goes_on(self, target: str, new: str, other: VersionWords) -> bool:
         """Return whether a new step leads to the original target of the path into which it was inserted."""
@@ -238,7 +240,8 @@ def by_result_words(chosen: ByResult, known: Iterable[KnownValue]) -> str:
     value = next(
         (candidate for candidate in known if candidate.name == chosen.value), KnownValue(chosen.value, chosen.value)
     )
-    answers, nobody = answers_of(value), _("nothing")
+    answers = answers_of(value)
+    nobody = _("nothing")
     pairs = [
         (answers.get(answer, answer).strip(), _who(assignee) or nobody) for answer, assignee in chosen.cases.items()
     ]
@@ -254,9 +257,10 @@ def _wait(text: str) -> str:
     wait = read_wait(text)
     if wait is None:
         return ""
-    if wait[1]:
-        return str(_("%(days)s days, not ending on a holiday", days=wait[0]))
-    return str(ngettext("%(num)d day", "%(num)d days", wait[0]))
+    days, is_statutory = wait
+    if is_statutory:
+        return str(_("%(days)s days, not ending on a holiday", days=days))
+    return str(ngettext("%(num)d day", "%(num)d days", days))
 
 
 def _due(due: Due) -> str:
@@ -285,15 +289,14 @@ def _who(text: str) -> str:
     """Describe a role, with its unit if the diagram names one. Return "" if the text is not a role."""
     if code := role_at_level(text):
         return str(_("%(role)s (in plans of another level: the secretariat)", role=role_words(code)))
-    group, assignee = _GROUP.fullmatch(text), read_who(text)
+    group = _GROUP.fullmatch(text)
+    assignee = read_who(text)
     role = find_role(group[1]) if group else None
     if role is None:
         return ""
     name = role_words(role.code)
     if assignee and assignee[1] == OFFICE:
         return f"{name} ({_('Office that owns the case')})"
-    return (
-        f"{name} ({unit_words(assignee[1])})"
-        if assignee and assignee[1] and role.level is not UnitKind.NATION
-        else name
-    )
+    if assignee and assignee[1] and role.level is not UnitKind.NATION:
+        return f"{name} ({unit_words(assignee[1])})"
+    return name

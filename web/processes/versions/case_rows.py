@@ -49,6 +49,13 @@ def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mappi
             continue
         days = count_days(late_from(task.due_at, received[task.id]), unit_of(task.candidate_groups))
         rows.append(
-            CaseRow(instance_row, translated(task.name), None, holders[task.id], task.due_at, days, received[task.id])
+            CaseRow(
+                run=instance_row,
+                step=translated(task.name),
+                holder=holders[task.id],
+                due_at=task.due_at,
+                working_days=days,
+                received_at=received[task.id],
+            )
         )
     return rows

@@ -154,7 +154,8 @@ def _version_page(
 ) -> VersionPage:
     newest = read.deployments.latest(definition.key)
     bundle = read.deployments.bundle(definition.id)
-    process, contents = bundle.process, {name: file.content for name, file in bundle.files.items()}
+    process = bundle.process
+    contents = {name: file.content for name, file in bundle.files.items()}
     instances = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
     versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_OF_PAGE + 1, after=versions_after)
     instances, instances_page = cursor_page("after", instances, RUNS_OF_PAGE, lambda instance: instance.id)

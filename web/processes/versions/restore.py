@@ -56,7 +56,8 @@ def undone(definition_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version. A repeated submission counts once."""
-    reason, seen = request.form.get("reason", "").strip(), request.form.get("seen", "")
+    reason = request.form.get("reason", "").strip()
+    seen = request.form.get("seen", "")
     key = key_of("put back", current_user.person_id, definition_id, seen, reason)
 
     def propose(uow: UnitOfWork) -> Draft:

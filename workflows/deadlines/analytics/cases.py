@@ -93,10 +93,12 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
 
 def _step_page(read: UnitOfWork, scope: Scope, query: Select[Any], offset: int, limit: int) -> CasePage:
     rows, count = _page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
-    days, cases = WorkingDays(read.session), []
+    days = WorkingDays(read.session)
+    cases = []
     offices = _offices(read, scope.sight, {row.task_id for row, _case in rows} - {None})
     for row, case in rows:
-        total, waiting = row.total_days, row.waiting_days
+        total = row.total_days
+        waiting = row.waiting_days
         if row.state in (Subset.OPEN, Subset.TIMED_OUT):
             total, waiting = days.of_step(row.area, row.started_at, row.claimed_at, row.ended_at or read.now)
         was_worked_on = (
@@ -136,7 +138,8 @@ def _page(
     read: UnitOfWork, wanted: Select[Any], offset: int, limit: int
 ) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
     """Return a page of rows, each with the row of its instance, and the number of rows on all pages."""
-    session, instance = read.session, INSTANCES.c
+    session = read.session
+    instance = INSTANCES.c
     total = session.execute(select(func.count()).select_from(wanted.order_by(None).subquery())).scalar_one()
     rows = session.execute(wanted.offset(max(0, min(offset, total))).limit(max(0, min(limit, _LARGEST_PAGE)))).all()
     case_rows = session.execute(

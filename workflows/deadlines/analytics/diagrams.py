@@ -85,7 +85,8 @@ class Diagram:
     @cached_property
     def _loop_flows(self) -> frozenset[str]:
         """The choices after which an instance cannot end without passing an earlier element again."""
-        process, following = self.process, self._following
+        process = self.process
+        following = self._following
         targets = {target for after in following.values() for target in after}
         starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
         reached_without = {key: _reach(self._with_boundaries, starts, {key}) for key in following}
@@ -108,7 +109,8 @@ class Diagram:
 
     @cached_property
     def _following(self) -> dict[str, list[str]]:
-        process, links = self.process, link_targets(self.process)
+        process = self.process
+        links = link_targets(self.process)
         return {
             key: [links[key]] if key in links else [process.flows[flow].target for flow in element.outgoing]
             for key, element in process.elements.items()

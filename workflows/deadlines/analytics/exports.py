@@ -109,22 +109,24 @@ def _events(row: Row[Any], name: str) -> Iterator[_Event]:
         "start": started,
         cancelled if row.state in (Subset.CANCELLED, Subset.TIMED_OUT) else "complete": row.ended_at,
     }
-    step = (
-        f"{row.instance_id}-{row.number}",
-        row.process_id,
-        str(row.version),
-        row.element_id,
-        row.kind,
-        row.cycle or "",
-        row.region,
-        row.unit,
-        str(row.state == Subset.PAPER).lower(),
-        str(row.is_rework).lower(),
-    )
-    for transition, at in moments.items():
-        if at is not None:
-            timestamp = at.astimezone(BANGKOK).isoformat(timespec="milliseconds")
-            yield _Event(str(row.top_id), name, timestamp, transition, *step)
+    for transition, moment in moments.items():
+        if moment is not None:
+            yield _Event(
+                case_id=str(row.top_id),
+                activity=name,
+                timestamp=moment.astimezone(BANGKOK).isoformat(timespec="milliseconds"),
+                lifecycle=transition,
+                activity_instance=f"{row.instance_id}-{row.number}",
+                process_id=row.process_id,
+                version=str(row.version),
+                element_id=row.element_id,
+                kind=row.kind,
+                cycle=row.cycle or "",
+                region=row.region,
+                unit=row.unit,
+                from_paper=str(row.state == Subset.PAPER).lower(),
+                rework=str(row.is_rework).lower(),
+            )
 
 
 def _xes(traces: Iterable[list[_Event]]) -> Iterator[str]:

@@ -31,7 +31,8 @@ _COPIED: Final = ("element_id", "version", "task_id", "child_id", "started_at", 
 
 def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> None:
     """Replace the rows of these instances. Their callers must be among them or already derived."""
-    session, diagrams = uow.session, Diagrams(uow)
+    session = uow.session
+    diagrams = Diagrams(uow)
     sources = read_sources(session, ids)
     finder = Owners(session, sources)
     traces = [Trace(source, diagrams) for source in sources]
@@ -63,12 +64,14 @@ class _Batch:
     def __init__(self, days: WorkingDays, papers: Papers, calls: Sequence[Row[int | None, bool, str]]) -> None:
         self.rows: defaultdict[type[Base], list[dict[str, object]]] = defaultdict(list)
         self.paths: dict[str, dict[str, object]] = {}
-        self._days, self._papers = days, papers
+        self._days = days
+        self._papers = papers
         self._repeated_calls = {call.child_id for call in calls if call.is_rework}
         self._timed_out_calls = {call.child_id for call in calls if call.state == Subset.TIMED_OUT}
 
     def add_case(self, source: Source, trace: Trace, owner: Owner, calendar_revision: int) -> None:
-        instance, flows = source.instance, sorted(trace.flows)
+        instance = source.instance
+        flows = sorted(trace.flows)
         state = str(state_of(instance.state))
         # Sorting makes one path of instances that differ only in the order of their parallel steps.
         signature = json.dumps([instance.process_id, state, sorted(trace.steps), flows])
@@ -97,7 +100,8 @@ class _Batch:
         )
 
     def add_steps(self, source: Source, trace: Trace, owner: Owner) -> None:
-        instance_id, process_id = source.instance.id, source.instance.process_id
+        instance_id = source.instance.id
+        process_id = source.instance.process_id
         fired = defaultdict(list)
         for event in source.escalations:
             fired[event.task_id].append(event)

@@ -149,6 +149,7 @@ def _in_batches(outdated: dict[int, int]) -> Iterator[list[int]]:
         entries += outdated[instance_id]
         if entries >= _BATCH_ENTRIES or len(batch) == _BATCH_INSTANCES:
             yield batch
-            batch, entries = [], 0
+            batch = []
+            entries = 0
     if batch:
         yield batch

@@ -59,7 +59,8 @@ class Spread:
         if not ended and not unfinished:
             return cls()
         durations = Durations.learn(ended, unfinished)
-        median, p90 = _median(durations), durations.quantile(0.9)
+        median = _median(durations)
+        p90 = durations.quantile(0.9)
         if_ended_today = Durations.learn(ended + unfinished)
         middle = median or _median(if_ended_today) or 0
         return cls(
@@ -73,7 +74,8 @@ class Spread:
 
 def _median(durations: Durations) -> float | None:
     """Return the midpoint of the days by which half, and more than half, had ended."""
-    low, high = durations.quantile(0.5), durations.quantile(0.5 + 1e-9)
+    low = durations.quantile(0.5)
+    high = durations.quantile(0.5 + 1e-9)
     if low is None or high is None:
         return None
     return (low + high) / 2 if (low + high) % 2 else (low + high) // 2

@@ -62,8 +62,10 @@ class Scope:
     """
 
     def __init__(self, read: UnitOfWork, selection: Selection) -> None:
-        self.diagrams, self.sight = Diagrams(read), selection.sight
-        self._read, self._selection = read, selection
+        self.diagrams = Diagrams(read)
+        self.sight = selection.sight
+        self._read = read
+        self._selection = selection
         if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
             message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
             raise ProcessNotFound(message, process_id=selection.process_id)
@@ -85,7 +87,8 @@ class Scope:
     def includes(self, table: type[StepFact | EscalationFact]) -> ColumnElement[bool]:
         """Return the condition for the selected rows of a table."""
         # Adding zero makes SQLite scan the covering index, instead of fetching rows by instance and sorting them.
-        instance, ids = table.instance_id + 0, select(self.tree.c.instance_id)
+        instance = table.instance_id + 0
+        ids = select(self.tree.c.instance_id)
         if self._selection.version is None:
             return instance.in_(ids)
         called = select(literal(1)).where(CaseFact.instance_id == table.instance_id, ~self._own)
@@ -115,7 +118,8 @@ class Scope:
         )
 
     def _filters(self) -> list[ColumnElement[bool]]:
-        selection, conditions = self._selection, []
+        selection = self._selection
+        conditions = []
         versions = self.diagrams.versions(selection.process_id)
         if selection.version is not None and selection.version not in versions:
             raise _unknown("version", selection.version, f"The latest version is {max(versions)}.")

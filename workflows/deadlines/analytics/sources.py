@@ -18,7 +18,9 @@ from workflows.deadlines.due_dates.states import ClockEventKind
 INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
 DEFINITIONS: Final = Base.metadata.tables["bpm_process_definition"]
 TASKS: Final = Base.metadata.tables["bpm_task"]
-_I, _D, _T = INSTANCES.c, DEFINITIONS.c, TASKS.c
+_I = INSTANCES.c
+_D = DEFINITIONS.c
+_T = TASKS.c
 _H, _J = (Base.metadata.tables[name].c for name in ("bpm_history", "bpm_job"))
 
 WAIT_ENDINGS: Final = ("message_received", "signal_received", "timer_fired", "job_finished", "job_threw_error")
@@ -107,7 +109,14 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
         .order_by(ClockEvent.id)
     )
     return [
-        Source(row, [_entry(one) for one in history[key]], tasks[key], children[key], jobs[key], escalations[key])
+        Source(
+            instance=row,
+            history=[_entry(history_row) for history_row in history[key]],
+            tasks=tasks[key],
+            children=children[key],
+            open_jobs=jobs[key],
+            escalations=escalations[key],
+        )
         for key, (row,) in instances.items()
     ]
 

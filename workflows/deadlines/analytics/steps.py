@@ -53,7 +53,9 @@ class _Tally:
 
     def __init__(self) -> None:
         self.kind = ""
-        self.total, self.waiting, self.working = _Histogram(), _Histogram(), _Histogram()
+        self.total = _Histogram()
+        self.waiting = _Histogram()
+        self.working = _Histogram()
         self.states: Counter[str] = Counter()
         self.returns = self.rework = self.rework_days = 0
 
@@ -64,9 +66,11 @@ class _Tally:
 
     def add_unfinished(self, total: int, waiting: int, count: int, *, is_claimed: bool) -> None:
         self.total.unfinished[total] += count
-        (self.waiting.ended if is_claimed else self.waiting.unfinished)[waiting] += count
         if is_claimed:
+            self.waiting.ended[waiting] += count
             self.working.unfinished[total - waiting] += count
+        else:
+            self.waiting.unfinished[waiting] += count
 
     def stats(self, process_id: str, element_id: str, name: str) -> StepStats:
         # A task that closes a collection stays open while others reply, so its owner is not the one who is slow.
@@ -95,7 +99,8 @@ def _tally(
 ) -> dict[tuple[str, str], _Tally]:
     """Count the selected executions by process and element. Open ones are measured up to now."""
     tallies: defaultdict[tuple[str, str], _Tally] = defaultdict(_Tally)
-    connection, columns = read.session.connection(), StepFact.__table__.c
+    connection = read.session.connection()
+    columns = StepFact.__table__.c
     counted = select(func.count()).where(columns.process_id.in_(processes), condition)
 
     groups = [columns[name] for name in HISTOGRAM]

@@ -53,11 +53,13 @@ class Trace:
     def __init__(self, source: Source, diagrams: Diagrams) -> None:
         self.steps: list[str] = []
         self.flows: set[str] = set()
-        self._source, self._diagrams = source, diagrams
+        self._source = source
+        self._diagrams = diagrams
         earlier = (entry.details["from"] for entry in source.history if entry.kind in MIGRATIONS)
         self._version = int(next(earlier, source.instance.version))
         self._diagram = diagrams.get(source.instance.process_id, self._version)
-        self._tasks, self._calls = self._read_tasks(), self._read_calls()
+        self._tasks = self._read_tasks()
+        self._calls = self._read_calls()
         self._waits: list[Execution] = []
         self._waiting: defaultdict[str, deque[Execution]] = defaultdict(deque)
         self._entries: Counter[str] = Counter()
@@ -84,13 +86,13 @@ class Trace:
     def _read_tasks(self) -> dict[str, Execution]:
         return {
             str(row.id): Execution(
-                StepKind.TASK,
-                row.element_id,
-                row.version,
-                row.created_at,
-                row.ended_at,
-                state_of(row.state),
-                row.claimed_at,
+                kind=StepKind.TASK,
+                element_id=row.element_id,
+                version=row.version,
+                started_at=row.created_at,
+                ended_at=row.ended_at,
+                state=state_of(row.state),
+                claimed_at=row.claimed_at,
                 task_id=row.id,
                 groups=read_variables(row.candidate_groups or "[]"),
                 part=row.part,
@@ -101,12 +103,12 @@ class Trace:
     def _read_calls(self) -> dict[str, Execution]:
         return {
             str(row.id): Execution(
-                StepKind.CALL,
-                row.parent_element_id or "",
-                self._version,
-                row.started_at,
-                row.ended_at,
-                state_of(row.state),
+                kind=StepKind.CALL,
+                element_id=row.parent_element_id or "",
+                version=self._version,
+                started_at=row.started_at,
+                ended_at=row.ended_at,
+                state=state_of(row.state),
                 child_id=row.id,
             )
             for row in self._source.children
@@ -118,13 +120,13 @@ class Trace:
         for child_id, call in self._calls.items():
             key = call.element_id
             current_round = self._call_rounds.get(child_id, self._round(key))
-            if key in first_completions and first_completions[key][0] <= call.started_at:
-                is_item = self._diagram.is_per_item(key)
-                call.is_rework = (
-                    self._is_later_round(key, current_round, first_completions[key][1])
-                    if is_item
-                    else self._can_repeat(key)
-                )
+            if key in first_completions:
+                first_ended_at, first_round = first_completions[key]
+                if first_ended_at <= call.started_at:
+                    if self._diagram.is_per_item(key):
+                        call.is_rework = self._is_later_round(key, current_round, first_round)
+                    else:
+                        call.is_rework = self._can_repeat(key)
             call.is_rework |= key in self._corrections
             if call.state is Subset.COMPLETED and call.ended_at:
                 first_completions.setdefault(key, (call.ended_at, current_round))
@@ -140,7 +142,8 @@ class Trace:
         for task in self._tasks.values():
             is_closing = (instance.process_id, task.element_id) in CLOSING
             if is_closing and task.state is Subset.CANCELLED and task.ended_at not in interruptions:
-                task.state, task.closed_itself = Subset.COMPLETED, True
+                task.state = Subset.COMPLETED
+                task.closed_itself = True
 
     def _note_cause(self, entry: Entry) -> None:
         """Remember whether the next entries follow from a signal or a timeout."""
@@ -165,7 +168,8 @@ class Trace:
             self._cancel(entry)
         elif entry.kind == "child_completed":
             child = entry.details.get("child", "")
-            self._last, self._call_rounds[child] = self._calls.get(child), self._round(entry.element_id)
+            self._last = self._calls.get(child)
+            self._call_rounds[child] = self._round(entry.element_id)
         elif entry.kind in MIGRATIONS:
             self._migrate(entry)
 
@@ -193,7 +197,8 @@ class Trace:
             self._corrections |= self._diagram.corrections(flow, self._entries)
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
-        key, process = element.id, self._diagram.process
+        key = element.id
+        process = self._diagram.process
         self._entries[key] += 1
         is_arrival = key in self._arriving
         self._arriving.discard(key)
@@ -229,7 +234,9 @@ class Trace:
             return False
         if self._diagram.is_per_item(element_id) or not self._diagram.is_in_loop(element_id):
             return False
-        wait.ended_at, wait.state, wait.is_return = None, Subset.OPEN, False
+        wait.ended_at = None
+        wait.state = Subset.OPEN
+        wait.is_return = False
         self._waiting[element_id].append(wait)
         if self._flows_before_signal is not None:  # Signals are broadcast, and often concern other plans.
             self.flows = self._flows_before_signal
@@ -239,7 +246,8 @@ class Trace:
     def _follow_task(self, task: Execution, entry: Entry) -> None:
         completed = self._completed[task.element_id]
         if entry.kind == "task_created":
-            key, current_round = entry.element_id, self._round(entry.element_id)
+            key = entry.element_id
+            current_round = self._round(entry.element_id)
             task.is_rework = self._can_repeat(key) and any(
                 self._is_later_round(key, current_round, number) or self._item(task) in items
                 for number, items in completed.items()
@@ -250,7 +258,8 @@ class Trace:
         elif entry.kind == "task_completed":
             completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
             if entry.details.get("outcome", entry.details.get("variables", {}).get("outcome")) == Outcome.RETURN:
-                task.is_return, self._returned_by = True, entry.element_id
+                task.is_return = True
+                self._returned_by = entry.element_id
             self._last = task
         elif entry.kind == "task_cancelled":
             task.timed_out = (entry.element_id, entry.at) in self._timed_out
@@ -289,7 +298,8 @@ class Trace:
         if not self._waiting[element_id]:
             return None
         wait = self._waiting[element_id].popleft()
-        wait.ended_at, wait.state = at, state
+        wait.ended_at = at
+        wait.state = state
         self._has_new_work = False
         return wait
 
@@ -300,7 +310,8 @@ class Trace:
         self._waiting.clear()
         for wait in self._waits:
             if wait.ended_at is None:
-                wait.element_id, wait.version = renamed.get(wait.element_id, wait.element_id), self._version
+                wait.element_id = renamed.get(wait.element_id, wait.element_id)
+                wait.version = self._version
                 self._waiting[wait.element_id].append(wait)
         for call in self._calls.values():
             if call.ended_at is None or call.ended_at > entry.at:
@@ -308,14 +319,16 @@ class Trace:
 
     def _real_waits(self) -> list[Execution]:
         """Return the waits, except service tasks that ran immediately, whose end the history does not record."""
-        jobs, waits = Counter(row.element_id for row in self._source.open_jobs), []
+        jobs = Counter(row.element_id for row in self._source.open_jobs)
+        waits = []
         for wait in reversed(self._waits):
             if wait.ended_at is None and wait.is_job:
                 if not jobs[wait.element_id]:
                     continue
                 jobs[wait.element_id] -= 1
             if wait.ended_at is None and self._source.instance.ended_at is not None:
-                wait.ended_at, wait.state = self._source.instance.ended_at, Subset.CANCELLED
+                wait.ended_at = self._source.instance.ended_at
+                wait.state = Subset.CANCELLED
             waits.append(wait)
         return waits[::-1]
 

@@ -73,11 +73,13 @@ class Deeds(TimedDuty):
         if action is None:
             return 0
         deadline = connection.execute(_CLOCK, {"key": action.clock_id}).one()
-        retry_at, outcome = None, DONE
+        retry_at = None
+        outcome = DONE
         try:
             self._do(uow, action, deadline)
         except InstanceNotActive:
-            retry_at, outcome = uow.now + LATER, "suspended"
+            retry_at = uow.now + LATER
+            outcome = "suspended"
         except ConcurrentUpdate:
             raise
         # The task has ended, belongs to a body, or is unclaimed.
@@ -95,7 +97,8 @@ class Deeds(TimedDuty):
         return 1
 
     def _do(self, uow: UnitOfWork, deed: Row[Any], clock: Row[Any]) -> None:
-        task_id, reason = str(clock.task_id), f"ladder {deed.rung:+d}"
+        task_id = str(clock.task_id)
+        reason = f"ladder {deed.rung:+d}"
         match Deed(deed.deed):
             case Deed.PRIORITY:
                 if uow.tasks.get(task_id).priority < int(deed.value):

@@ -78,7 +78,8 @@ class AssignPolicy(ChangeCommand[None]):
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        policies, use = read_ladders(uow.session), self.use
+        policies = read_ladders(uow.session)
+        use = self.use
         step = "/".join(filter(None, (use.process_id, use.element_id)))
         before, after = (_title(policies.ladders.get(name)) for name in (policies.uses.get(use, ""), self.name))
         rows = [Difference((Value("process_step", step), Value("role", use.role)), before, after)]

@@ -121,7 +121,8 @@ def _around(policies: Book, day: dt.date) -> Any:
     """Return a query for the deadlines that are near enough to the day for a level to fire on it."""
     days = [step.days for policy in policies.ladders.values() for step in policy.steps] or [0]
     before, after = (dt.timedelta(weeks=abs(offset) // _WORKING_DAYS * 2 + 3) for offset in (max(days), min(days)))
-    first, last = end_of(day - before), end_of(day + after)
+    first = end_of(day - before)
+    last = end_of(day + after)
     near = (_C.due <= last) & ((_C.due >= first) | (_C.started_at >= first))
     return select(Clock.__table__).where(_OPEN, _C.state == ClockState.RUNNING, near).order_by(_C.due, _C.id)
 

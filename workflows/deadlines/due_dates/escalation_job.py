@@ -141,13 +141,10 @@ class _Batch:
         notified = tell(self._session, self._notices, now=self._now)
         overtake(self._session, self._overtaken, now=self._now)
         overtake_arrivals(self._session, self._reminded, now=self._now)
-        event_rows = [
-            {
-                **facts,
-                "told": orjson.dumps({p: part for p, part in parts.items() if (p, key) in notified}).decode(),
-            }
-            for key, facts, parts in self._lines
-        ]
+        event_rows: list[dict[str, Any]] = []
+        for key, facts, parts in self._lines:
+            recipients = {person: part for person, part in parts.items() if (person, key) in notified}
+            event_rows.append({**facts, "told": orjson.dumps(recipients).decode()})
         _TELL.put(connection, *event_rows)
         put_deeds(self._session, self._deeds)
         _PLACE.put(connection, *self._places)
@@ -157,7 +154,8 @@ class _Batch:
         if deadline.unit not in self._days_off:
             areas = self._areas_of(self._session, deadline.unit)
             self._days_off[deadline.unit] = read_calendar(self._session, areas).days_off
-        days_off, since = self._days_off[deadline.unit], deadline.laddered_since or deadline.started_at
+        days_off = self._days_off[deadline.unit]
+        since = deadline.laddered_since or deadline.started_at
         due = late_from(deadline.due, deadline.started_at)  # Days before the task arrived do not count as late.
         planned = next_step(policy.steps, due, days_off, climbed=deadline.climbed, since=since)
         last_level = deadline.climbed
@@ -230,8 +228,9 @@ class _Batch:
                 "rung": planned.step.days,
                 "deed": action.deed,
                 "value": action.value,
+                "created_at": self._now,
+                "next_at": self._now,
             }
-            | {"created_at": self._now, "next_at": self._now}
             for level, repetition in planned.step.rungs
             if repetition == 0 and _speaks(level.until, ownership)
             for action in level.acts

@@ -135,7 +135,8 @@ def replaced_by(session: Session, use: Use, name: str) -> list[tuple[Ladder, Lad
     The role of a step is known from its open tasks. Without any, every role is considered.
     """
     policies = read_ladders(session)
-    after, steps = Book(policies.ladders, {**policies.uses, use: name}), open_steps(session)
+    after = Book(policies.ladders, {**policies.uses, use: name})
+    steps = open_steps(session)
     if not any((process, element) == (use.process_id, use.element_id) for process, element, *_rest in steps):
         steps += [
             (use.process_id or other.process_id, use.element_id, use.role or other.role, "")

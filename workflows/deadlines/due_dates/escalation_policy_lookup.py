@@ -86,7 +86,8 @@ def forget(session: Session) -> None:
 
 
 def _read(session: Session) -> Book:
-    policies, uses = dict(SHIPPED.ladders), dict(SHIPPED.uses)
+    policies = dict(SHIPPED.ladders)
+    uses = dict(SHIPPED.uses)
     for row in session.execute(select(LadderVersion.__table__).order_by(LadderVersion.id)):
         policies[row.name] = Ladder(row.name, row.title, read_rungs(row.rungs), row.version)
     for row in session.execute(select(LadderUse.__table__).order_by(LadderUse.id)):

@@ -112,7 +112,8 @@ class Orders:
         if deadline.state != ClockState.RUNNING:
             raise OrderRefused(f"Expected a clock that runs, but it is {deadline.state}.", why=deadline.state)
         _keep(uow, deadline, OrderKind.PAUSE, order, due=None)
-        today, calendar = day_of(uow.now), self._calendar(uow.session, deadline)
+        today = day_of(uow.now)
+        calendar = self._calendar(uow.session, deadline)
         paused_fields = {"state": str(ClockState.PAUSED), "paused_on": today, "next_rung": None, "next_at": None}
         # Holidays announced during the pause do not shorten this.
         remaining = str(_left(deadline, today, calendar))
@@ -129,7 +130,8 @@ class Orders:
         deadline = _lock(uow, task_id, order)
         if deadline.state != ClockState.PAUSED:
             raise OrderRefused(f"Expected a paused clock, but it is {deadline.state}.", why=deadline.state)
-        today, calendar = day_of(uow.now), self._calendar(uow.session, deadline)
+        today = day_of(uow.now)
+        calendar = self._calendar(uow.session, deadline)
         remaining = read_period(deadline.period) or _left(deadline, deadline.paused_on, calendar)
         was_late = day_of(deadline.due) < deadline.paused_on
         due = calendar.due_moment(go_on(today, remaining.number, remaining.unit, calendar.days_off, late=was_late).due)
@@ -152,7 +154,9 @@ class Orders:
 
 def _left(deadline: Row[Any], paused_on: dt.date, calendar: Calendar) -> Period:
     """Return the period that remains after a day: in working days if the rule uses those, else calendar days."""
-    rule, period, ends = read_period(deadline.rule), read_period(deadline.period), None
+    rule = read_period(deadline.rule)
+    period = read_period(deadline.period)
+    ends = None
     unit = Unit.WORKING if rule is not None and rule.unit is Unit.WORKING else Unit.CALENDAR
     if period is not None and period.unit is not Unit.WORKING and deadline.period_from is not None:
         ends = end_of_period(deadline.period_from, period.number, period.unit)

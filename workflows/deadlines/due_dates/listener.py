@@ -150,9 +150,11 @@ class ClockKeeper:
         deadlines = {row.task_id: row for row in rows}
         # Hundreds of tasks can share a step and due date.
         plan_first_step = cache(partial(self._first, session, now=now))
-        updates, history_rows = [], []
+        updates = []
+        history_rows = []
         for task_id, event in moved.items():
-            deadline, due = deadlines.get(task_id), event.due_at
+            deadline = deadlines.get(task_id)
+            due = event.due_at
             if due is None:
                 self._end(session, event, ClockState.CANCELLED, now, reason=event.reason, order_ref=event.order_ref)
             elif deadline is None:
@@ -178,7 +180,8 @@ class ClockKeeper:
         unit = unit_of(event.candidate_groups)
         created = event if isinstance(event, engine.events.TaskCreated) else None
         properties = created.properties if created is not None else {}
-        since = (created and created.counted_from) or now
+        counted_from = created.counted_from if created is not None else None
+        since = counted_from or now
         diagram_policy = properties.get(LADDER, "")
         step = (event.process_id, event.element_id, event.candidate_groups)
         first_step = self._first(session, step, diagram_policy, event.due_at, now)
@@ -231,7 +234,8 @@ class ClockKeeper:
         self, session: Session, event: engine.events.TaskMigrated | engine.events.TaskCreated, now: dt.datetime
     ) -> None:
         """Update a deadline with its task's current step, and with that step's escalation policy."""
-        groups, diagram_policy = event.candidate_groups, event.properties.get(LADDER, "")
+        groups = event.candidate_groups
+        diagram_policy = event.properties.get(LADDER, "")
         before = _STEP.row(session.connection(), {"task": int(event.task_id)})
         if before is None:
             return
@@ -271,7 +275,8 @@ class ClockKeeper:
             return
         paused = _OLD.row(session.connection(), {"task": int(event.task_id)})
         if paused is not None and paused["state"] == ClockState.PAUSED:
-            due, paused_on = day_of(paused["due"]), paused["paused_on"]
+            due = day_of(paused["due"])
+            paused_on = paused["paused_on"]
             since = day_of(late_from(paused["due"], paused["started_at"]))
             days_late = self._days_off(session, paused["unit"]).between(since, paused_on) if paused_on > since else 0
             state = ClockState.MISSED if paused_on > due else ClockState.MET

@@ -52,7 +52,10 @@ class ConditionForm:
     def __init__(
         self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None, steps: Sequence[Step]
     ) -> None:
-        self._read, self._text, self._way, self._steps = read, text, way, steps
+        self._read = read
+        self._text = text
+        self._way = way
+        self._steps = steps
         self._values = {value.name: value for value in values}
         self._clicked = read_condition(text) or Condition(())
         self._known: dict[str, object] = {}
@@ -105,7 +108,11 @@ class ConditionForm:
         fields: list[Mapping[str, object]] = []
         conditional_kinds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
         kind_labels = {ALWAYS: _("Without a condition"), **conditional_kinds}
-        current_kind = CLICKED if self._clicked.clauses else WRITTEN if self._text else ALWAYS
+        current_kind = ALWAYS
+        if self._clicked.clauses:
+            current_kind = CLICKED
+        elif self._text:
+            current_kind = WRITTEN
         if self._way is not None:
             kind_labels = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **conditional_kinds}
             current_kind = OTHERWISE if self._way.otherwise else current_kind
@@ -150,7 +157,8 @@ class ConditionForm:
 
     def _clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
         known_value = self._values.get(clause.variable)
-        comparison, value = str(values[f"comparison{number}"]), values.get(f"value{number}")
+        comparison = str(values[f"comparison{number}"])
+        value = values.get(f"value{number}")
         if comparison in _WITHOUT_VALUE or value is None:
             return Clause(clause.variable, comparison)
         text = value.isoformat() if isinstance(value, dt.date) else str(without_exponent(value))
@@ -203,10 +211,10 @@ def _clause_words(clause: Clause, known_value: KnownValue | None) -> str:
 def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, object]:
     label = _("Compared with")
     if value.kind == "choice":
-        options = dict(value.choices) | (
-            {clause.value: clause.value} if clause.value not in dict(value.choices) else {}
-        )
-        return choice_field(key, label, required=False, values=_options({k: v for k, v in options.items() if k}))
+        options = dict(value.choices)
+        options.setdefault(clause.value, clause.value)
+        non_empty = {code: text for code, text in options.items() if code}
+        return choice_field(key, label, required=False, values=_options(non_empty))
     if value.kind == "yes-no":
         return choice_field(key, label, required=False, values=_options({_YES: _("yes"), "false": _("no")}))
     if value.kind == "date":

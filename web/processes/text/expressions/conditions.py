@@ -74,9 +74,9 @@ def read_condition(text: str) -> Condition | None:
         clauses.append(clause)
         joint = _JOINT.match(expression, match.end())
         if joint is None:
-            return (
-                Condition(tuple(clauses), joints.pop() if joints else AND) if match.end() == len(expression) else None
-            )
+            if match.end() != len(expression):
+                return None
+            return Condition(tuple(clauses), joints.pop() if joints else AND)
         joints.add(joint[1])
         position = joint.end()
         if len(joints) > 1:
@@ -99,7 +99,9 @@ def guessed(value: str) -> str:
 def _clause(match: re.Match[str]) -> Clause | None:
     if match["denied"]:
         return Clause(match["denied"], "=", "false", "yes-no")
-    name, operator, value = match["name"], match["sign"], match["value"]
+    name = match["name"]
+    operator = match["sign"]
+    value = match["value"]
     if operator is None:
         return Clause(name, "=", "true", "yes-no")
     if value == "null":

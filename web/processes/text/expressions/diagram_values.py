@@ -53,13 +53,15 @@ def write_due(due: Due) -> str:
         return ""
     if due.kind == OTHER:
         return f"={due.value.strip().removeprefix('=')}"
-    unit_suffix, offset_suffix = (f"@{due.whose}" if due.whose else ""), (f":{due.distance}" if due.distance else "")
+    unit_suffix = f"@{due.whose}" if due.whose else ""
+    offset_suffix = f":{due.distance}" if due.distance else ""
     return f'="{due.kind}:{due.value}{unit_suffix}{offset_suffix}"'
 
 
 def read_wait(text: str) -> tuple[int, bool] | None:
     """Return how many days a timer waits, and whether an end on a holiday moves to the next working day."""
-    period, days = _WRITTEN_PERIOD.fullmatch(text.strip()), _DAYS.fullmatch(text.strip())
+    period = _WRITTEN_PERIOD.fullmatch(text.strip())
+    days = _DAYS.fullmatch(text.strip())
     if period is not None:
         return int(period[1]) + 1, True
     return None if days is None else (int(days[1]), False)
@@ -107,4 +109,6 @@ def for_both_levels(text: str) -> str:
 def usual_unit(role: str) -> str:
     """Return a role's default unit: the nation, the case's office, or "" for the instance's own unit."""
     level = role_of(role).level
-    return NATION if level is UnitKind.NATION else OFFICE if level in IN_PROVINCES else ""
+    if level is UnitKind.NATION:
+        return NATION
+    return OFFICE if level in IN_PROVINCES else ""

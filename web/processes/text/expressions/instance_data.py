@@ -59,12 +59,16 @@ def told_data(
         for known_value in asked
         if not (known_value.name.isascii() and known_value.label.startswith(known_value.name))
     }
-    lines, unlabelled = [], {}
+    lines = []
+    unlabelled = {}
     for name, value in variables.items():
         parts = {f"{name}.{key}": part for key, part in value.items()} if isinstance(value, Mapping) else {name: value}
         for path, part in parts.items():
             skip_note = skipped(name) if part == Outcome.SKIPPED and path.rpartition(".")[2] == "outcome" else ""
-            if path in labelled and (texts := [skip_note] if skip_note else in_words(part, labelled[path])):
+            if path not in labelled:
+                continue
+            texts = [skip_note] if skip_note else in_words(part, labelled[path])
+            if texts:
                 lines.append(ToldLine(labelled[path].label, texts))
         if not parts.keys() <= labelled.keys():
             unlabelled[name] = value

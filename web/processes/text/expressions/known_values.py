@@ -226,16 +226,16 @@ class KnownValues:
                 columns = tuple(self._of_fields(field.children, "")) if kind == "rows" else ()
                 unit = (field.unit or unit_in(field.label)) if kind == "number" else ""
                 yield KnownValue(
-                    field.key,
-                    translated(field.label) or field.key,
-                    kind,
-                    choices,
-                    step,
-                    columns,
-                    unit,
-                    (field.minimum, field.maximum),
-                    field.decimal_digits == 0,
-                    tuple((option.code, option.label) for option in field.options),
+                    name=field.key,
+                    label=translated(field.label) or field.key,
+                    kind=kind,
+                    choices=choices,
+                    step=step,
+                    columns=columns,
+                    unit=unit,
+                    limits=(field.minimum, field.maximum),
+                    is_whole=field.decimal_digits == 0,
+                    source_choices=tuple((option.code, option.label) for option in field.options),
                 )
 
     def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
@@ -272,7 +272,8 @@ class _Sources:
 
         If several steps set an identical value, only the first and the last of them are needed.
         """
-        earlier, outputs = self._order.before(step, but=but), list[tuple[int, int, KnownValue]]()
+        earlier = self._order.before(step, but=but)
+        outputs = list[tuple[int, int, KnownValue]]()
         for value_key, steps in self._steps.items():
             if source_steps := steps & earlier:
                 # The highest bit is the last step, and `n & -n` isolates the lowest bit, which is the first.
@@ -291,7 +292,12 @@ def known_in(read: Reading, draft_id: int) -> KnownValues:
 def contract_values(contract: Contract) -> Iterator[KnownValue]:
     """Yield the inputs that the application gives one of its own tables."""
     for name, table_input in contract.inputs.items():
-        kind = "choice" if table_input.choices else "number" if table_input.numbers else "yes-no"
+        if table_input.choices:
+            kind = "choice"
+        elif table_input.numbers:
+            kind = "number"
+        else:
+            kind = "yes-no"
         choices = tuple((value, translated(label)) for value, label in table_input.choices.items())
         is_numbered_case = kind == "number" and name in contract.meanings
         limits = (
@@ -343,20 +349,30 @@ def _fixed(text: str, name: str) -> KnownValue | None:
 def _one(variants: Sequence[KnownValue]) -> KnownValue:
     """Merge the values that several steps set under one name, preferring those that have a label."""
     labelled = [value for value in variants if value.label != value.name] or variants
-    first, steps = labelled[0], {value.step for value in labelled} - {""}
+    first = labelled[0]
+    steps = {value.step for value in labelled} - {""}
     label = f"{first.label} ({steps.pop()})" if len(steps) == 1 else first.label
     kind = first.kind if len({value.kind for value in variants}) == 1 else ANY
-    choices = (
-        tuple(dict(choice for value in (*variants, *labelled) for choice in value.choices).items())
-        if kind in _CHOSEN
-        else ()
-    )
+    choices: tuple[tuple[str, str], ...] = ()
+    if kind in _CHOSEN:
+        choices = tuple(dict(choice for value in (*variants, *labelled) for choice in value.choices).items())
     unit = first.unit if len({value.unit for value in variants}) == 1 else ""
     limits = first.limits if len({value.limits for value in variants}) == 1 else (None, None)
     columns = first.columns if kind == "rows" else ()
     is_whole = all(variant.is_whole for variant in variants)
     source = tuple(dict(choice for value in (*variants, *labelled) for choice in value.source_choices).items())
-    return KnownValue(first.name, label, kind, choices, "", columns, unit, limits, is_whole, source)
+    return KnownValue(
+        name=first.name,
+        label=label,
+        kind=kind,
+        choices=choices,
+        step="",
+        columns=columns,
+        unit=unit,
+        limits=limits,
+        is_whole=is_whole,
+        source_choices=source,
+    )
 
 
 def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:

@@ -35,7 +35,10 @@ class ByResult:
 
 def read_by_result(text: str) -> ByResult | None:
     """Parse an assignment by result, or return None if the expression has another form."""
-    expression, position, values, cases = text.strip().removeprefix("="), 0, set[str](), dict[str, str]()
+    expression = text.strip().removeprefix("=")
+    position = 0
+    values = set[str]()
+    cases = dict[str, str]()
     while match := _CASE.match(expression, position):
         values.add(match[1])
         cases.setdefault(match[2], _read(match[3]))
@@ -69,7 +72,8 @@ def proposed(value: KnownValue, before: str) -> ByResult:
     """Suggest an assignment. An answer that names a role gets it, and the previous assignee is the default."""
     roles = {name: role.code for role in present_names().roles.values() for name in (role.name_th, role.name_en)}
     cases = {answer: who_of(roles.get(label.strip(), "")) for answer, label in answers_of(value).items()}
-    default = write_who(*assignee) if (assignee := read_who(before)) else next(filter(None, cases.values()), "")
+    assignee = read_who(before)
+    default = write_who(*assignee) if assignee else next(filter(None, cases.values()), "")
     return ByResult(value.name, cases, default)
 
 

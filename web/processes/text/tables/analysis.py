@@ -258,10 +258,15 @@ class _Table:
         name = translated(column.label) or (source.label if source else column.text)
         named = {literal for cell in constants for literal in _texts_in(cell)} if kind == TEXT else set()
         self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*numbers, *named})))
-        return all_values, {
-            text: all_values if text in {"", "-"} else _fitting(text, values) if text in constants else None
-            for text in texts
-        }
+        matches: dict[str, Fits | None] = {}
+        for text in texts:
+            if text in {"", "-"}:
+                matches[text] = all_values
+            elif text in constants:
+                matches[text] = _fitting(text, values)
+            else:
+                matches[text] = None
+        return all_values, matches
 
     def _is_covered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> bool:
         """Return whether other rules together match all cases of a rule."""

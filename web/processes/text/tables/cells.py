@@ -26,7 +26,10 @@ from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_co
 
 Words = Mapping[str, str]
 """The labels of the values that can be chosen, by value."""
-TEXT, NUMBER, YES_NO, DATE = "string", "number", "boolean", "date"
+TEXT = "string"
+NUMBER = "number"
+YES_NO = "boolean"
+DATE = "date"
 NO_WORDS: Final[Words] = MappingProxyType({})
 _ANYTHING: Final = frozenset({"", "-"})
 _LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
@@ -53,12 +56,12 @@ _EARLIEST_BUDDHIST: Final = 2400
 
 def plain_words(choices: Iterable[tuple[str, str]]) -> Words:
     """Return the choices whose labels can be typed in a cell: those that are unique and have no cell syntax."""
-    found = {value: " ".join(words.split()) for value, words in choices}
-    label = [*found, *found.values()]
+    labels = {value: " ".join(label.split()) for value, label in choices}
+    all_texts = [*labels, *labels.values()]
     return {
-        value: words
-        for value, words in found.items()
-        if words and words[0] not in '="-' and "," not in words and label.count(words) == 1
+        value: label
+        for value, label in labels.items()
+        if label and label[0] not in '="-' and "," not in label and all_texts.count(label) == 1
     }
 
 
@@ -165,7 +168,9 @@ def _shown_texts(text: str, labels: Words, *, is_test: bool) -> str:
 def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
     if opens + closes == "[]":
         return f"{low}–{high}"
-    return f"{'>=' if opens == '[' else '>'} {low} {_('and')} {'<=' if closes == ']' else '<'} {high}"
+    lower_operator = ">=" if opens == "[" else ">"
+    upper_operator = "<=" if closes == "]" else "<"
+    return f"{lower_operator} {low} {_('and')} {upper_operator} {high}"
 
 
 def _written_bounds(typed: str, kind: str, unit: str) -> str:
@@ -177,7 +182,9 @@ def _written_bounds(typed: str, kind: str, unit: str) -> str:
     span = _SPANS[kind].fullmatch(values)
     if span is None:
         return ""
-    return f"{'[' if bounds[0][0] == '>=' else '('}{span[1]}..{span[2]}{']' if bounds[1][0] == '<=' else ')'}"
+    opening = "[" if bounds[0][0] == ">=" else "("
+    closing = "]" if bounds[1][0] == "<=" else ")"
+    return f"{opening}{span[1]}..{span[2]}{closing}"
 
 
 def _plain(typed: str, kind: str, unit: str) -> str:

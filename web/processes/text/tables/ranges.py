@@ -42,5 +42,8 @@ def _bound(text: str) -> Bound | None:
     match = _ONE.fullmatch(text)
     if match is None:
         return None
-    prefix, suffix = _BEFORE.get(match[1], ""), _BEHIND.get(match[3], "")
-    return None if prefix and suffix and prefix[0] != suffix[0] else (prefix or suffix, match[2])
+    prefix = _BEFORE.get(match[1], "")
+    suffix = _BEHIND.get(match[3], "")
+    if prefix and suffix and prefix[0] != suffix[0]:  # The two operators contradict each other.
+        return None
+    return prefix or suffix, match[2]
