@@ -136,9 +136,9 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
     """Describe each step of a repair in a sentence. `places` maps each token to its element ID and items."""
     return [
         _step(
-            act=str(step.act),
-            at=[places[token] for token in step.tokens if token in places],
-            to=step.to,
+            action=str(step.act),
+            positions=[places[token] for token in step.tokens if token in places],
+            target_id=step.to,
             data=describe_values(step.variables) if step.variables else "",
             names=names,
             basis=translated(step.basis),
@@ -152,9 +152,9 @@ def done_words(details: Mapping[str, Any], names: Names, describe_values: Say) -
     steps = details.get("steps", ())
     return "; ".join(
         _step(
-            act=step["act"],
-            at=_places(step),
-            to=step.get("to", ""),
+            action=step["act"],
+            positions=_places(step),
+            target_id=step.get("to", ""),
             data=describe_values(step.get("variables", {})),
             names=names,
             basis=step.get("basis", ""),
