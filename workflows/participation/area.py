@@ -1,4 +1,4 @@
-"""What the participation area contributes to the engine."""
+"""Declares the handlers, listeners, commands and jobs that the participation area adds to the engine."""
 
 from __future__ import annotations
 
@@ -43,8 +43,9 @@ if TYPE_CHECKING:
     from workflows.plans.documents.rendering.filled_forms import Sheet
 
 
-def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
-    return {**guarded(closing_surveys(lower)), **ConsultationHandlers(parties, issue_links).table()}
+def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
+    """Add this area's checks to the handlers of the lower layers, and add the consultation handlers."""
+    return {**guarded(closing_surveys(base_handlers)), **ConsultationHandlers(parties, issue_links).table()}
 
 
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
@@ -62,7 +63,10 @@ def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
 
 
 def _answers_annex(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
-    """Import the renderers on first use, so that a command that prints nothing starts without them."""
+    """Build the annex with the answers to a consultation's opinions.
+
+    The renderers are imported on first use, so that a command that prints nothing starts without them.
+    """
     from workflows.participation.documents.opinion_answers import annex_of
 
     return annex_of(session, consultation, edition)

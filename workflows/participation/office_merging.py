@@ -1,4 +1,7 @@
-"""Merges a duplicate into the office that stays. Sealed editions, invitations and past replies keep their wording."""
+"""Merges a duplicate office into a target office.
+
+Sealed editions, invitations and past replies keep their wording.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,8 @@ from workflows.plans.content.storage.cache import content_of
 def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[str, str]:
     """Return the names of the offices that a unit may merge into another, by code.
 
-    Ending positions is the head's decision, so these are closed offices and the register's own entries without staff.
+    Only the head may end positions. The candidates are therefore closed offices, and offices without staff that were
+    added through the stakeholder register.
     """
     positions = select(Position.code).where(Position.unit == Unit.code).correlate(Unit)
     has_staff = positions.join(Holding).exists() | positions.join(ActingOrder).exists()
@@ -47,17 +51,17 @@ def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[s
     return {row.code: row.name_th for row in session.execute(offices)}
 
 
-def can_merge(session: Session, duplicate: Unit, kept: Unit) -> bool:
-    """Tell whether another office of the same province can take over what a duplicate owns."""
-    is_neighbour = duplicate.code != kept.code and duplicate.parent == kept.parent
-    return is_neighbour and (kept.kind in OWNER_ROLES or not _is_owner(session, duplicate.code))
+def can_merge(session: Session, duplicate: Unit, target: Unit) -> bool:
+    """Return whether the target is another office of the same province that can own the duplicate's records."""
+    is_neighbour = duplicate.code != target.code and duplicate.parent == target.parent
+    return is_neighbour and (target.kind in OWNER_ROLES or not _is_owner(session, duplicate.code))
 
 
-def merge_counts(session: Session, duplicate: Unit, kept: Unit) -> dict[str, int]:
+def merge_counts(session: Session, duplicate: Unit, target: Unit) -> dict[str, int]:
     """Count what a merge would move: the items of draft plans by kind, measures, commitments, seats and links."""
     contents = (content_of(session, plan) for plan in drafts_of(session, duplicate.parent or ""))
-    counts = Counter(str(item.body.kind) for content in contents for item in merged_items(content, duplicate, kept))
-    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=kept.code)).all()
+    counts = Counter(str(item.body.kind) for content in contents for item in merged_items(content, duplicate, target))
+    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=target.code)).all()
     conditions = {
         "measure": Measure.owner == duplicate.code,
         "commitment": (Commitment.partner_code == duplicate.code) | (Commitment.owner_code == duplicate.code),
@@ -69,25 +73,25 @@ def merge_counts(session: Session, duplicate: Unit, kept: Unit) -> dict[str, int
     return counts
 
 
-def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, kept_code: str) -> None:
-    """Close a duplicate. The office that stays takes over its references, and the details that it lacks itself."""
+def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, target_code: str) -> None:
+    """Close a duplicate office. The target takes over its references, and any details that the target lacks."""
     session = uow.session
-    register, kept = lock_entry(uow, unit, kept_code)
+    register, target = lock_entry(uow, unit, target_code)
     PlanningOfficeAccess.of(session, uow.actor, uow.now).require_write(unit)
-    session.refresh(kept)
-    if kept.closed_at or duplicate_code not in possible_duplicates(session, unit, uow.now):
+    session.refresh(target)
+    if target.closed_at or duplicate_code not in possible_duplicates(session, unit, uow.now):
         raise StakeholderChanged(field="duplicate")
     duplicate = register.offices.get(duplicate_code)
-    if duplicate is None or not can_merge(session, duplicate, kept):
+    if duplicate is None or not can_merge(session, duplicate, target):
         raise MergeRefused(field="kept")
-    entries = register.entry(kept), register.entry(duplicate)
+    entries = register.entry(target), register.entry(duplicate)
     details = {field: getattr(entries[0], field) or getattr(entries[1], field) for field in ("sector", *PROFILE_FIELDS)}
-    reason = f"รวม{duplicate.name_th}เข้ากับ{kept.name_th}"
-    register.write(uow, kept, details, reason=reason)
+    reason = f"รวม{duplicate.name_th}เข้ากับ{target.name_th}"
+    register.write(uow, target, details, reason=reason)
     register.write(uow, duplicate, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
-    closing = {"closed_at": duplicate.closed_at or uow.now, "merged_into": kept_code}
+    closing = {"closed_at": duplicate.closed_at or uow.now, "merged_into": target_code}
     correct(session, duplicate, closing, reason=reason, actor=uow.actor, now=uow.now)
-    _move_references(uow, duplicate_code, kept_code)
+    _move_references(uow, duplicate_code, target_code)
     announce_offices(uow, register.province)
 
 
@@ -96,13 +100,13 @@ def _is_owner(session: Session, code: str) -> bool:
     return bool(session.scalar(select(owns)))
 
 
-def _move_references(uow: UnitOfWork, duplicate: str, kept: str) -> None:
+def _move_references(uow: UnitOfWork, duplicate: str, target: str) -> None:
     session = uow.session
-    session.execute(update(Unit).filter_by(merged_into=duplicate).values(merged_into=kept))
-    session.execute(update(Commitment).filter_by(partner_code=duplicate).values(partner_code=kept))
-    session.execute(update(Commitment).filter_by(owner_code=duplicate).values(owner_code=kept))
-    session.execute(update(Seat).filter_by(reference=duplicate).values(reference=kept))
-    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=kept)).all()
+    session.execute(update(Unit).filter_by(merged_into=duplicate).values(merged_into=target))
+    session.execute(update(Commitment).filter_by(partner_code=duplicate).values(partner_code=target))
+    session.execute(update(Commitment).filter_by(owner_code=duplicate).values(owner_code=target))
+    session.execute(update(Seat).filter_by(reference=duplicate).values(reference=target))
+    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=target)).all()
     links = update(Invitee).filter_by(unit=duplicate).where(Invitee.survey_id.not_in(invited))
-    session.execute(links.values(unit=kept))
-    transfer_measures(session, duplicate, kept, actor=uow.actor, now=uow.now)
+    session.execute(links.values(unit=target))
+    transfer_measures(session, duplicate, target, actor=uow.actor, now=uow.now)

@@ -1,4 +1,4 @@
-"""Builds a meeting's agenda and orders its pack."""
+"""Builds a meeting's agenda and queues its pack, which is one PDF of the meeting's documents."""
 
 from __future__ import annotations
 
@@ -23,36 +23,36 @@ PACKS_KEPT: Final = dt.timedelta(days=365)
 
 @dataclass(frozen=True, slots=True)
 class PackOrder:
-    """The payload of a pack's job."""
+    """The payload of the job that builds a meeting's pack."""
 
     meeting_id: int
 
 
 class PackJob(QueueRunner[PackOrder], ABC):
-    """The job that makes a pack. The application implements it, because it words some of the documents."""
+    """The job that builds a pack. The web application implements it, because it supplies the text of some documents."""
 
     kind = "meeting_pack"
     payload_type = PackOrder
     retry_on = (OSError,)
 
 
-def checked(text: str, field: str, longest: int = MAX_TEXT, *, required: bool = False) -> str:
+def checked(text: str, field: str, max_length: int = MAX_TEXT, *, required: bool = False) -> str:
     """Return a trimmed text, or raise `InvalidEntry`."""
     text = "\n".join(text.replace("\0", "").splitlines()).strip()
-    if len(text) > longest or (required and not text):
+    if len(text) > max_length or (required and not text):
         raise InvalidEntry(field=field)
     return text
 
 
 def add_waiting(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None:
-    """Put waiting matters on the agenda in their current versions."""
+    """Put pending items on the agenda in their current versions."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
-    matters = {one.key: one for one in waiting(uow, meeting.unit)}
+    pending_items = {pending_item.key: pending_item for pending_item in waiting(uow, meeting.unit)}
     for key in keys:
-        if key not in {one.source for one in meeting.items}:
-            if key not in matters:
+        if key not in {item.source for item in meeting.items}:
+            if key not in pending_items:
                 raise NotWaiting
-            _add(uow, meeting, matters[key])
+            _add(uow, meeting, pending_items[key])
 
 
 def add_free_item(
@@ -63,12 +63,15 @@ def add_free_item(
     texts = checked(title, "title", MAX_LINE, required=True), checked(summary, "summary")
     if section not in tuple(AgendaSection):
         raise InvalidEntry(field="section")
-    if texts not in {(one.title, one.summary) for one in meeting.items}:
+    if texts not in {(item.title, item.summary) for item in meeting.items}:
         _add(uow, meeting, Matter(FREE + digest(meeting.id, texts), *texts, section=int(section)))
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
-    """Remove an item, unless its resolution has completed a task or its `notes_mark` is no longer `seen`."""
+    """Remove an item from the agenda, unless its resolution has completed a task.
+
+    `seen` is the item's `notes_mark` when the user loaded the page. The removal is refused if it has changed since.
+    """
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     if (item := item_of(meeting, item_id)).outcome and not item.source.startswith(FREE):
         raise WrongStage
@@ -82,17 +85,17 @@ def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     item = item_of(meeting, item_id)
     items = meeting.items_in(item.section)
-    before = items[max(items.index(item) - 1, 0)]
-    item.position, before.position = before.position, item.position
+    previous_item = items[max(items.index(item) - 1, 0)]
+    item.position, previous_item.position = previous_item.position, item.position
 
 
 def present_current(uow: UnitOfWork, meeting_id: int, item_id: int | None = None) -> None:
-    """Put the current version of an undecided item, or of all of them, before the committee."""
+    """Update one undecided agenda item, or all of them, to the current version of its documents."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
-    for key, matter in matters_of(uow, meeting).items():
-        item = item_of(meeting, key)
-        if item_id in {None, key} and item.shown != (version := version_of(uow, matter)):
-            item.shown, item.summary, item.revised = version, matter.summary, meeting.stage == Stage.CALLED
+    for agenda_item_id, pending_item in matters_of(uow, meeting).items():
+        item = item_of(meeting, agenda_item_id)
+        if item_id in {None, agenda_item_id} and item.shown != (version := version_of(uow, pending_item)):
+            item.shown, item.summary, item.revised = version, pending_item.summary, meeting.stage == Stage.CALLED
 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
@@ -103,11 +106,16 @@ def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
     PackJob.enqueue(uow, PackOrder(meeting_id), key=str(meeting_id))
 
 
-def _add(uow: UnitOfWork, meeting: Meeting, matter: Matter) -> None:
+def _add(uow: UnitOfWork, meeting: Meeting, pending_item: Matter) -> None:
     if len(meeting.items) >= MAX_ITEMS:
         raise InvalidAgenda
-    item = Item(source=matter.key, title=matter.title, summary=matter.summary, shown=version_of(uow, matter))
-    item.section = matter.section
-    item.position = max((one.position for one in meeting.items), default=0) + 1
+    item = Item(
+        source=pending_item.key,
+        title=pending_item.title,
+        summary=pending_item.summary,
+        shown=version_of(uow, pending_item),
+    )
+    item.section = pending_item.section
+    item.position = max((other_item.position for other_item in meeting.items), default=0) + 1
     meeting.items.append(item)
     uow.session.flush()

@@ -11,24 +11,24 @@ from workflows.plans.models import Consultation, Document
 
 
 def count_meetings(session: Session, unit: str) -> int:
-    """Count the meetings of both kinds."""
+    """Count a unit's committee meetings and consultation meetings."""
     return session.scalar(select(func.count()).select_from(_meetings(unit))) or 0
 
 
 def list_meetings(session: Session, unit: str, *, offset: int, limit: int) -> list[Meeting | Round]:
     """Return one page of meetings, the latest first."""
     columns = _meetings(unit).c
-    wanted = select(columns.kind, columns.id).order_by(columns.day.desc(), columns.kind, columns.id.desc())
-    page = session.execute(wanted.offset(offset).limit(limit)).all()
+    page_query = select(columns.kind, columns.id).order_by(columns.day.desc(), columns.kind, columns.id.desc())
+    page = session.execute(page_query.offset(offset).limit(limit)).all()
     committees = select(Meeting).where(Meeting.id.in_([key for kind, key in page if kind == "committee"]))
     rounds = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
     rounds = rounds.where(Consultation.id.in_([key for kind, key in page if kind == "consultation"]))
-    found: dict[tuple[str, int], Meeting | Round] = {}
+    meetings_by_key: dict[tuple[str, int], Meeting | Round] = {}
     for meeting in session.scalars(committees):
-        found["committee", meeting.id] = meeting
+        meetings_by_key["committee", meeting.id] = meeting
     for consultation, document in session.execute(rounds):
-        found["consultation", consultation.id] = Round(consultation, document)
-    return [found[kind, key] for kind, key in page]
+        meetings_by_key["consultation", consultation.id] = Round(consultation, document)
+    return [meetings_by_key[kind, key] for kind, key in page]
 
 
 def _meetings(unit: str) -> Subquery:

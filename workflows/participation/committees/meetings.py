@@ -51,10 +51,10 @@ def next_number(session: Session, unit: str, day: dt.date) -> str:
     """Suggest the year's next number, also counting resolutions on plans that were recorded without a meeting."""
     suffix = f"/{to_buddhist_year(day.year)}"
     bodies = Decision.body.in_([Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE])
-    typed = select(Decision.meeting_no).join(Document, Document.id == Decision.document_id)
-    used = [*_numbers(session, unit), *session.scalars(typed.where(Document.unit == unit, bodies))]
-    serials = (one.removesuffix(suffix) for one in used if one and one.endswith(suffix))
-    return f"{max((int(one) for one in serials if one.isdecimal()), default=0) + 1}{suffix}"
+    decision_numbers = select(Decision.meeting_no).join(Document, Document.id == Decision.document_id)
+    used_numbers = [*_numbers(session, unit), *session.scalars(decision_numbers.where(Document.unit == unit, bodies))]
+    serials = (number.removesuffix(suffix) for number in used_numbers if number and number.endswith(suffix))
+    return f"{max((int(serial) for serial in serials if serial.isdecimal()), default=0) + 1}{suffix}"
 
 
 def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) -> Meeting:
@@ -96,7 +96,7 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
 
 
 def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
-    """Cancel a meeting that has resolved nothing. Its items wait again."""
+    """Cancel a meeting that has resolved nothing. Its agenda items become pending again."""
     meeting = _without_resolution(uow, meeting_id)
     reason = checked(reason, "reason", MAX_LINE, required=True)
     meeting.recorded_by = uow.actor.id
@@ -104,13 +104,13 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
 
 
 def call(uow: UnitOfWork, meeting_id: int) -> None:
-    """Issue the notice and order the pack."""
+    """Issue the notice of the meeting and queue its pack."""
     order_pack(uow, meeting_id)
     _complete(uow, meeting_id, CALL)
 
 
 def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None:
-    """Submit the minutes, with the closing time if given. Undecided items wait again."""
+    """Submit the minutes, with the closing time if given. Undecided items become pending again."""
     if ends is not None:
         meeting = meeting_at(uow, meeting_id, HOLD)
         if ends <= meeting.starts:
@@ -125,7 +125,7 @@ def _complete(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
 
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
-    """Return the ISO dates for the notice and the minutes by step. Neither is in the past."""
+    """Return the due dates of the notice and the minutes in ISO format, by step. Neither is in the past."""
     days_off, today = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off, day_of(uow.now)
     notice = days_off.last_working(max(meeting.day, today) - dt.timedelta(days=meeting.rules.notice_days))
     minutes = days_off.shift(max(meeting.day, today), _DAYS_FOR_MINUTES)

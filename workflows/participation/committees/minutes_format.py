@@ -1,4 +1,7 @@
-"""The digits and edition codes in a meeting's minutes. Final minutes keep those with which they were signed."""
+"""Decides which digits and edition codes a meeting's minutes use.
+
+Final minutes keep the format in which they were signed.
+"""
 
 from __future__ import annotations
 
@@ -37,12 +40,16 @@ def format_of(session: Session, meeting: Meeting) -> MinutesFormat:
 
 
 def current_format(session: Session, meeting: Meeting) -> MinutesFormat:
-    """Return the digits of the meeting's notice, and the codes of the editions that were sealed as shown."""
+    """Return the format that the minutes would have now.
+
+    It uses the same digits as the meeting's notice, and has a code for each edition that was sealed with the content
+    that the committee saw.
+    """
     codes = {}
     for item in meeting.items:
-        for shown in read_shown(item.shown):
-            document = find_document(session, shown.plan_key)
-            edition = find_edition(session, document, shown.edition) if document else None
-            if edition is not None and edition.sealed_at is not None and edition.hash == shown.hash:
-                codes[shown.hash] = code_on_letters(session, edition)
+        for shown_edition in read_shown(item.shown):
+            document = find_document(session, shown_edition.plan_key)
+            edition = find_edition(session, document, shown_edition.edition) if document else None
+            if edition is not None and edition.sealed_at is not None and edition.hash == shown_edition.hash:
+                codes[shown_edition.hash] = code_on_letters(session, edition)
     return MinutesFormat(style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits, codes)

@@ -17,7 +17,7 @@ from workflows.participation.committees.quorum_and_votes import Quorum, Rules, V
 
 
 class Stage(StrEnum):
-    """How far a meeting is. Only the actions of its process change this."""
+    """The stage that a meeting has reached. Only the actions of its process change the stage."""
 
     DRAFT = "draft"
     CALLED = "called"
@@ -42,7 +42,7 @@ class AgendaSection(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Resolution:
-    """What was resolved, and by whom. Without `votes`, nobody objected."""
+    """The wording, quorum and votes of a resolution. If `votes` is None, nobody objected."""
 
     wording: str
     quorum: Quorum
@@ -51,7 +51,7 @@ class Resolution:
 
 
 def digest(*values: object) -> str:
-    """Return a hash by which a later change of these values is noticed."""
+    """Return a hash of the values, for detecting later changes to them."""
     return hashlib.sha256(dump_payload({"values": list(values)}).encode()).hexdigest()
 
 
@@ -85,7 +85,7 @@ class Committee(Base):
     @property
     def mark(self) -> str:
         """The hash of the seats and rules."""
-        return digest(self.settings, [(one.title, one.holder) for one in self.seats])
+        return digest(self.settings, [(seat.title, seat.holder) for seat in self.seats])
 
 
 class Member(Base):
@@ -118,7 +118,7 @@ class Item(Base):
     source: Mapped[Txt] = mapped_column(index=True)  # the key of its `Matter`
     title: Mapped[Txt]
     summary: Mapped[Txt]
-    shown: Mapped[Txt]  # identifies the edition or figures that the committee has before it
+    shown: Mapped[Txt]  # identifies the edition or figures presented to the committee
     revised: Mapped[bool] = mapped_column(default=False)  # replaced after the notice
     discussion: Mapped[Txt] = mapped_column(default="")
     dissent: Mapped[Txt] = mapped_column(default="")
@@ -140,7 +140,7 @@ class Item(Base):
     @property
     def recused(self) -> list[int]:
         """The seats that leave the room for this item."""
-        return [int(one) for one in self.recusals.split()]
+        return [int(seat) for seat in self.recusals.split()]
 
     @property
     def resolution(self) -> Resolution | None:
@@ -186,28 +186,28 @@ class Meeting(Base):
     @property
     def has_resolved(self) -> bool:
         """Whether any item has a resolution."""
-        return any(one.outcome for one in self.items)
+        return any(item.outcome for item in self.items)
 
     @property
     def agenda_mark(self) -> str:
-        """The hash of what a pack contains."""
-        items = [(one.section, one.title, one.summary, one.shown) for one in self.items]
+        """The hash of the schedule and the agenda, as a pack prints them."""
+        items = [(item.section, item.title, item.summary, item.shown) for item in self.items]
         return digest(self.number, self.day, self.starts, self.place, self.reason, self.called_on, items)
 
     @property
     def attendance_mark(self) -> str:
         """The hash of the attendance and the rules."""
-        members = [(one.label, str(one.presence), one.representative) for one in self.members]
+        members = [(member.label, str(member.presence), member.representative) for member in self.members]
         return digest(self.settings, self.chair, self.guests, members)
 
     def item_mark(self, item: Item) -> str:
-        """Return the hash of what a resolution on an item rests on."""
+        """Return the hash of the attendance and of an item's version, notes and resolution."""
         notes = item.recusals, item.chair, item.discussion, item.dissent
         return digest(self.attendance_mark, item.shown, *notes, item.result)
 
     def items_in(self, section: int) -> list[Item]:
         """Return the items under one heading."""
-        return [one for one in self.items if one.section == section]
+        return [item for item in self.items if item.section == section]
 
     def number_of(self, item: Item) -> str:
         """Return an item's number on the agenda, such as 4.1."""
@@ -217,7 +217,9 @@ class Meeting(Base):
         """Return the quorum of the meeting or of an item. A resolved item keeps the quorum that it had."""
         if item and (resolution := item.resolution):
             return resolution.quorum
-        return count_quorum(self.rules, {one.seat: one.presence for one in self.members}, item.recused if item else ())
+        return count_quorum(
+            self.rules, {member.seat: member.presence for member in self.members}, item.recused if item else ()
+        )
 
 
 class Pack(Base):

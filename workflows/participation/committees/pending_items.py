@@ -1,6 +1,6 @@
-"""Finds the matters that wait for a committee, and identifies the version of each.
+"""Finds the items that await a committee's decision, and identifies the version of each.
 
-For a project change, it describes in Thai what the committee is asked to approve.
+For a project change, this module also describes in Thai what the committee is asked to approve.
 """
 
 from __future__ import annotations
@@ -39,6 +39,7 @@ from workflows.plans.handover.shown_content import shown_by, write_shown
 from workflows.processes.bindings.binding import action_of
 from workflows.processes.contracts import Action, Contract
 
+# The key prefix of a free item, which is typed into the agenda and has no task.
 FREE: Final = "free:"
 TASK: Final = "task:"
 APPROVE: Final = "approve"
@@ -67,7 +68,7 @@ _FIELDS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Matter:
-    """Something on which a committee can resolve. Its texts are in Thai."""
+    """A task, evaluation or free item that awaits a committee's resolution. Its texts are in Thai."""
 
     key: str
     title: str
@@ -83,46 +84,64 @@ class Matter:
     def outcomes(self) -> Mapping[str, str]:
         """The possible outcomes with their labels."""
         if self.fields:
-            return {str(one["value"]): one["label"] for one in self.fields["outcome"]["values"]}
+            return {str(option["value"]): option["label"] for option in self.fields["outcome"]["values"]}
         return _EVALUATION_OUTCOMES if self.scope else _FREE_OUTCOMES
 
 
 def waiting(read: UnitOfWork, unit: str) -> list[Matter]:
-    """Return the matters that are on no open agenda, including the free items that the last meeting left undecided."""
+    """Return the pending items that are on no open agenda.
+
+    They include the free items that the last meeting left undecided.
+    """
     finished = select(Meeting).where(Meeting.unit == unit, Meeting.stage.not_in(OPEN)).order_by(Meeting.id.desc())
-    last = read.session.scalar(finished.limit(1))
-    matters = [*_tasks(read, unit), *_evaluations(read, unit), *_free(last.items if last else ())]
+    last_meeting = read.session.scalar(finished.limit(1))
+    pending_items = [*_tasks(read, unit), *_evaluations(read, unit), *_free(last_meeting.items if last_meeting else ())]
     is_taken = Item.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN) & (Item.outcome == ""))
-    listed = select(Item.source, Item.outcome).join(Meeting).where(Item.source.in_([one.key for one in matters]))
-    with_task = {one.key for one in matters if one.task}  # an open task waits whatever was resolved before
-    taken = {
-        key for key, outcome in read.session.execute(listed.where(is_taken)) if not outcome or key not in with_task
+    agenda_query = (
+        select(Item.source, Item.outcome)
+        .join(Meeting)
+        .where(Item.source.in_([pending_item.key for pending_item in pending_items]))
+    )
+    # An item with an open task is pending, regardless of earlier resolutions.
+    keys_with_task = {pending_item.key for pending_item in pending_items if pending_item.task}
+    taken_keys = {
+        key
+        for key, outcome in read.session.execute(agenda_query.where(is_taken))
+        if not outcome or key not in keys_with_task
     }
-    return [one for one in matters if one.key not in taken]
+    return [pending_item for pending_item in pending_items if pending_item.key not in taken_keys]
 
 
 def matters_of(read: UnitOfWork, meeting: Meeting) -> dict[int, Matter]:
-    """Return the matters of undecided items by item id, without those that were decided or withdrawn elsewhere."""
-    found = (*_tasks(read, meeting.unit), *_evaluations(read, meeting.unit), *_free(meeting.items))
-    by_key = {one.key: one for one in found}
-    return {one.id: by_key[one.source] for one in meeting.items if one.source in by_key and not one.outcome}
+    """Return the pending item of each undecided agenda item, by the agenda item's ID.
+
+    Items that were decided or withdrawn elsewhere are omitted.
+    """
+    pending_items = (*_tasks(read, meeting.unit), *_evaluations(read, meeting.unit), *_free(meeting.items))
+    by_key = {pending_item.key: pending_item for pending_item in pending_items}
+    return {item.id: by_key[item.source] for item in meeting.items if item.source in by_key and not item.outcome}
 
 
-def version_of(read: UnitOfWork, matter: Matter) -> str:
-    """Return a text that changes when the matter's documents or figures change."""
-    if matter.scope:
-        figures = figures_of(read.session, matter.scope, day_of(read.now), latest=bool(matter.task))
+def version_of(read: UnitOfWork, pending_item: Matter) -> str:
+    """Return a string that changes when the pending item's documents or figures change."""
+    if pending_item.scope:
+        figures = figures_of(read.session, pending_item.scope, day_of(read.now), latest=bool(pending_item.task))
         return digest(
-            figures.years, figures.issues, [(one.key, one.text) for one in notes_of(read.session, matter.scope)]
+            figures.years,
+            figures.issues,
+            [(note.key, note.text) for note in notes_of(read.session, pending_item.scope)],
         )
-    if matter.change:
-        return matter.change.sha256
-    editions = shown_by(read.session, read.tasks.get(matter.task.id)) if matter.task else ()
-    return write_shown(editions) or digest(matter.summary)
+    if pending_item.change:
+        return pending_item.change.sha256
+    editions = shown_by(read.session, read.tasks.get(pending_item.task.id)) if pending_item.task else ()
+    return write_shown(editions) or digest(pending_item.summary)
 
 
 def committee_unit(process_id: str, positions: Sequence[str]) -> str:
-    """Return the unit whose committee could resolve a task of these positions, or an empty text. It needs no query."""
+    """Return the unit whose committee could resolve a task of these positions, or an empty string.
+
+    This function runs no query.
+    """
     for position in positions if process_id != COMMITTEE_MEETING else ():
         unit = split_group(position)[1]
         if position == secretary_of(unit) or (process_id in _PLANNERS_DECISIONS and position == planner_of(unit)):
@@ -131,7 +150,7 @@ def committee_unit(process_id: str, positions: Sequence[str]) -> str:
 
 
 def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
-    """Tell whether a task for which `committee_unit` returned this unit can be put on an agenda."""
+    """Return whether a task can be put on an agenda. `unit` is the task's `committee_unit`."""
     if secretary_of(unit) not in task.candidate_groups:
         contract, action = _PLANNERS_DECISIONS[task.process_id]
         if action_of(read, contract, task) != action:
@@ -141,14 +160,16 @@ def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
 
 def _free(items: Sequence[Item]) -> Iterator[Matter]:
     return (
-        Matter(one.source, one.title, one.summary, section=one.section) for one in items if one.source.startswith(FREE)
+        Matter(item.source, item.title, item.summary, section=item.section)
+        for item in items
+        if item.source.startswith(FREE)
     )
 
 
 def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     """Yield the secretary's decision tasks, and those that go to the planners while there is no secretary."""
-    own = TaskFilter(candidate_groups=[secretary_of(unit)])
-    tasks = {task.id: task for task in read.tasks.find(own, limit=_MAX_TASKS)}
+    secretary_filter = TaskFilter(candidate_groups=[secretary_of(unit)])
+    tasks = {task.id: task for task in read.tasks.find(secretary_filter, limit=_MAX_TASKS)}
     for contract, action in _PLANNERS_DECISIONS.values():
         tasks |= {task.id: task for task in _planners_tasks(read, unit, contract, action)}
     for task in tasks.values():
@@ -166,8 +187,10 @@ def _decision_fields(read: UnitOfWork, task: Task) -> dict[str, Component]:
 
 
 def _planners_tasks(read: UnitOfWork, unit: str, contract: Contract, action: Action) -> list[Task]:
-    wanted = TaskFilter(candidate_groups=[planner_of(unit)], process_id=contract.process_id)
-    return [task for task in read.tasks.find(wanted, limit=_MAX_TASKS) if action_of(read, contract, task) == action]
+    task_filter = TaskFilter(candidate_groups=[planner_of(unit)], process_id=contract.process_id)
+    return [
+        task for task in read.tasks.find(task_filter, limit=_MAX_TASKS) if action_of(read, contract, task) == action
+    ]
 
 
 def _fields(component: Component) -> Iterator[tuple[str, Component]]:
@@ -179,12 +202,13 @@ def _fields(component: Component) -> Iterator[tuple[str, Component]]:
 
 
 def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tuple[str, str]:
+    """Return the Thai title and summary of a task's agenda item."""
     if change:
         year = read.session.get_one(BudgetYear, change.year_id).fiscal_year
-        names = ", ".join(one.after.brief.name for one in change.proposal.projects)
+        names = ", ".join(project.after.brief.name for project in change.proposal.projects)
         return f"คำขอเปลี่ยนแปลงโครงการ ที่ {change.number}/{year}: {names}", "\n".join(change_lines(read.session, change))
     if partnership := partnerships.AGREEMENT.of_task(read.session, task):
-        partners = ", ".join(dict.fromkeys(one.partner.name_th for one in partnership.commitments))
+        partners = ", ".join(dict.fromkeys(commitment.partner.name_th for commitment in partnership.commitments))
         return f"ความร่วมมือ: {partnership.title} ร่วมกับ {partners}", "\n".join(terms_of(partnership))
     document = find_document(read.session, task.business_key or "")
     subject = document.title if document else task.business_key or ""
@@ -196,18 +220,19 @@ def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tup
 def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     """Yield the concluded evaluations, and those whose task is open."""
     concluded = select(Evaluation).where(Evaluation.unit == unit, Evaluation.concluded_on.is_not(None))
-    found: dict[Scope, tuple[Task | None, bool]] = {}
-    for one in read.session.scalars(concluded.order_by(Evaluation.id)):
-        scope = Scope(unit, one.first_year, one.last_year)
-        found[scope] = None, not (one.concluded_on and scope.is_over(one.concluded_on))
+    # Maps each scope to its open task and to whether the evaluation is an interim one.
+    evaluations: dict[Scope, tuple[Task | None, bool]] = {}
+    for evaluation in read.session.scalars(concluded.order_by(Evaluation.id)):
+        scope = Scope(unit, evaluation.first_year, evaluation.last_year)
+        evaluations[scope] = None, not (evaluation.concluded_on and scope.is_over(evaluation.concluded_on))
     for task in _planners_tasks(read, unit, follow_up.CONTRACT, follow_up.EVALUATE):
         years = select(BudgetYear.fiscal_year).filter_by(unit=unit, process_instance_id=int(task.instance_id))
-        found |= {Scope(unit, year, year): (task, False) for year in read.session.scalars(years)}
-    for scope, (open_task, is_interim) in found.items():
+        evaluations |= {Scope(unit, year, year): (task, False) for year in read.session.scalars(years)}
+    for scope, (open_task, is_interim) in evaluations.items():
         period = f"ปีงบประมาณ พ.ศ. {scope.first}" if scope.is_year else f"แผน พ.ศ. {scope.first}–{scope.last}"
         title = f"รายงานการประเมินผล{period}{' (ระหว่างดำเนินการ)' * is_interim}"
         key = f"{'interim' if is_interim else 'evaluation'}:{scope.key}"
-        is_ready = open_task is None or any(one.text for one in notes_of(read.session, scope))
+        is_ready = open_task is None or any(note.text for note in notes_of(read.session, scope))
         yield Matter(key, title, task=open_task, scope=scope, is_ready=is_ready)
 
 
@@ -221,8 +246,8 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
         yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {format_thai_baht(abs(balance))}"
     if proposal.leftover:
         yield f"ส่วนที่เป็นเงินเหลือจ่าย {format_thai_baht(proposal.leftover)}"
-    if given := proposal.compensation:
-        yield f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} {format_thai_baht(given.amount)}"
+    if compensation := proposal.compensation:
+        yield f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} {format_thai_baht(compensation.amount)}"
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
     if opinion := decisions_of(session, change.id).get(Step.OPINION):

@@ -1,4 +1,8 @@
-"""A unit's staff and those above it read its meetings. Its committee secretary and its planners keep them."""
+"""Decides who may read and edit committee meetings.
+
+The staff of a unit and of the units above it can read its meetings. The unit's committee secretary and planners can
+edit them.
+"""
 
 from __future__ import annotations
 
@@ -26,20 +30,26 @@ def head_of(unit: str) -> str:
 
 
 def signer_of(read: UnitOfWork, unit: str) -> str:
-    """Return who signs the minutes: the first of the chair, the secretary and the planners who has an account."""
+    """Return the position that signs the minutes.
+
+    It is the first of the chair, the secretary and the planners that has a holder who can sign in.
+    """
     session = read.session
     chair = [] if session.get_one(Committee, unit).rules.secretary_signs else [head_of(unit)]
     positions = (*chair, secretary_of(unit), planner_of(unit))
     for position in positions:
-        if can_sign_in(session, [one.actor.id for one in holders_of(session, position, read.now)]):
+        if can_sign_in(session, [holder.actor.id for holder in holders_of(session, position, read.now)]):
             return position
     return positions[0]
 
 
 def readable_pack(session: Session, meeting: Meeting, access: ParticipationAccess) -> Pack | None:
-    """Return a meeting's pack to the unit's own staff. It holds drafts that those above the unit may not read."""
-    is_own = any(split_group(one)[1] == meeting.unit for one in access.groups)
-    return session.get(Pack, meeting.id) if is_own else None
+    """Return a meeting's pack, but only to the unit's own staff.
+
+    The pack contains drafts that the staff of higher units may not read.
+    """
+    is_unit_staff = any(split_group(position)[1] == meeting.unit for position in access.groups)
+    return session.get(Pack, meeting.id) if is_unit_staff else None
 
 
 def readable_meeting(session: Session, meeting_id: int, access: ParticipationAccess) -> Meeting:
@@ -52,24 +62,25 @@ def readable_meeting(session: Session, meeting_id: int, access: ParticipationAcc
 
 def item_of(meeting: Meeting, item_id: int) -> Item:
     """Return an item of a meeting, or raise `MeetingNotFound`."""
-    if (item := next((one for one in meeting.items if one.id == item_id), None)) is None:
+    if (item := next((item for item in meeting.items if item.id == item_id), None)) is None:
         raise MeetingNotFound
     return item
 
 
 def lock(session: Session, meeting: Meeting) -> None:
-    """Wait for the committee's other commands, and read the meeting again."""
+    """Lock the meeting's committee against concurrent commands, and reload the meeting."""
     session.flush()
     session.get_one(Committee, meeting.unit, with_for_update=True)
     session.expire(meeting)
 
 
 def writable_meeting(uow: UnitOfWork, meeting_id: int, *stages: Stage) -> Meeting:
-    """Lock and return a meeting that the actor keeps and that is at one of these stages."""
+    """Lock and return a meeting that the actor may edit and that is at one of these stages."""
     access = access_of(uow)
     meeting = readable_meeting(uow.session, meeting_id, access)
     access.require_write(meeting.unit)
-    uow.instances.hold(meeting.instance_id)  # first, as when a task is completed on its own page
+    # Lock the instance first, in the same order as completing a task on its own page does.
+    uow.instances.hold(meeting.instance_id)
     lock(uow.session, meeting)
     if meeting.stage not in stages:
         raise WrongStage

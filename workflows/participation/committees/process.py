@@ -45,7 +45,7 @@ CONTRACT: Final = Contract(
 
 
 def meeting_at(uow: UnitOfWork, meeting_id: int, action: Action) -> Meeting:
-    """Lock and return a meeting that the actor keeps, and whose process waits at the step of an action."""
+    """Lock and return a meeting that the actor may edit, and whose process waits at an action's step."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     if MEETING.open_task(uow, meeting, action) is None:
         raise WrongStage
@@ -100,13 +100,13 @@ def _sign(acting: Acting, meeting: Meeting, event: engine.events.TaskCompleted) 
 
 
 def _undo_own_step(_acting: Acting, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
-    """Keep a meeting cancelled, because its items may be on another agenda by now."""
+    """Refuse to reopen a cancelled meeting, because its items may be on another agenda by now."""
     if meeting.stage == Stage.CANCELLED:
         raise WrongStage
 
 
 def _end(acting: Acting, meeting: Meeting, event: engine.events.InstanceEnded) -> None:
-    """Make the minutes of a meeting that was held final, also if the diagram asks for no signature."""
+    """Finalise the minutes of a held meeting whose diagram needs no signature, or cancel the meeting."""
     if meeting.stage == Stage.SIGNED:
         return
     if meeting.stage == Stage.SIGNING and meeting.chair and event.state == InstanceState.COMPLETED:
@@ -118,6 +118,7 @@ def _end(acting: Acting, meeting: Meeting, event: engine.events.InstanceEnded) -
 
 
 def _missing(_session: Session, meeting: Meeting, action: Action) -> Action | None:
+    """Return the action that must come first. Minutes cannot be signed before attendance is recorded."""
     return HOLD if action is SIGN and not meeting.chair else None
 
 
@@ -129,6 +130,7 @@ def _reopen(meeting: Meeting, stage: Stage) -> None:
 
 
 def _seal(acting: Acting, meeting: Meeting, entry_kind: str) -> None:
+    """Store the format and hash of the final minutes, and write the hash to the audit log."""
     items = [(meeting.item_mark(item), item.result) for item in meeting.items]
     meeting.minutes_format = dump_payload(current_format(acting.session, meeting))
     meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, meeting.ends, items)

@@ -10,7 +10,7 @@ from workflows.participation.committees.errors import NobodyInFavour, NotCarried
 
 
 class Share(StrEnum):
-    """The part of the members that makes a quorum."""
+    """The share of the members that makes a quorum."""
 
     HALF = "half"
     MAJORITY = "majority"

@@ -33,7 +33,7 @@ class Attendance:
 
 @dataclass(frozen=True, slots=True)
 class Notes:
-    """What the minutes say about an item besides its resolution."""
+    """The details that the minutes record about an item besides its resolution."""
 
     discussion: str = ""
     dissent: str = ""
@@ -42,14 +42,17 @@ class Notes:
 
 
 def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, *, seen: str | None = None) -> None:
-    """Record who is in the room now. Someone who was there for a resolution and is gone has left early."""
+    """Record who is present now.
+
+    A member who attended a resolution and is no longer present is recorded as having left early.
+    """
     meeting = meeting_at(uow, meeting_id, HOLD)
     if seen not in {None, meeting.attendance_mark}:
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
         raise errors.NotHeld
     refresh_holders(uow.session, meeting)
-    voted = {seat for item in meeting.items if (made := item.resolution) for seat in made.attending}
+    voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
     attending = set()
     for member in meeting.members:
         name = checked(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
@@ -74,14 +77,18 @@ def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, 
 
 
 def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, votes: Votes | None) -> None:
-    """Correct a resolution's totals, recusals and chair. It must still hold among those who attended at the time."""
+    """Correct a resolution's vote totals, recusals and chair.
+
+    The resolution must keep its quorum and majority among the members who attended at the time.
+    """
     meeting, item = _writable_item(uow, meeting_id, item_id, None)
     if (resolution := item.resolution) is None:
         raise errors.WrongStage
     before = _vote_record(item)
     _write_recusals(meeting, item, notes)
     seats = {
-        one.seat: Presence.PRESENT if one.seat in resolution.attending else Presence.ABSENT for one in meeting.members
+        member.seat: Presence.PRESENT if member.seat in resolution.attending else Presence.ABSENT
+        for member in meeting.members
     }
     corrected = replace(resolution, quorum=count_quorum(meeting.rules, seats, item.recused), votes=votes)
     item.result, item.chair = dump_payload(corrected), item.chair or meeting.chair
@@ -100,7 +107,7 @@ def _vote_record(item: Item) -> str:
 
 
 def _write_recusals(meeting: Meeting, item: Item, notes: Notes) -> None:
-    if not {*notes.recused, notes.chair or 1} <= {one.seat for one in meeting.members}:
+    if not {*notes.recused, notes.chair or 1} <= {member.seat for member in meeting.members}:
         raise errors.InvalidEntry(field="recused")
     item.recusals, item.chair = " ".join(map(str, sorted(set(notes.recused)))), notes.chair
 
@@ -122,20 +129,20 @@ def resolve(
     meeting, item = _writable_item(uow, meeting_id, item_id, None)
     if item.outcome:
         raise errors.WrongStage
-    matter, task = _as_presented(uow, meeting, item)
+    pending_item, task = _as_presented(uow, meeting, item)
     _check_procedure(meeting, item, votes)
-    if (outcome := text(answers, "outcome")) not in matter.outcomes:
+    if (outcome := text(answers, "outcome")) not in pending_item.outcomes:
         raise errors.InvalidEntry(field="outcome")
-    label = matter.outcomes[outcome]
+    label = pending_item.outcomes[outcome]
     comment, observations = (checked(text(answers, key), key) for key in ("comment", "observations"))
     wording = "\n".join(filter(None, (label, comment, observations)))
     resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
     item.outcome, item.result, item.chair = outcome, dump_payload(resolution), item.chair or meeting.chair
-    if task and matter.fields:
+    if task and pending_item.fields:
         ensure_shown(uow.session, task, read_shown(item.shown), capacity=uow.actor.capacity)
         ensure_arrival_intact(uow.session, task, outcome)
-        supplied = {key: value for key, value in supplied_answers(meeting).items() if key in matter.fields}
-        cleared = {key: None for key in ("comment", "observations") if key in matter.fields}
+        supplied = {key: value for key, value in supplied_answers(meeting).items() if key in pending_item.fields}
+        cleared = {key: None for key in ("comment", "observations") if key in pending_item.fields}
         values = {**cleared, **answers, **supplied}
         uow.tasks.complete(task.id, values, outcome=outcome, comment=comment or None, words={outcome: label})
     elif task and outcome != DEFER:
@@ -155,19 +162,23 @@ def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | N
 
 
 def _as_presented(uow: UnitOfWork, meeting: Meeting, item: Item) -> tuple[Matter, Task | None]:
-    """Return an item's matter and its locked task, if it still waits in the version that the committee has."""
-    if (matter := matters_of(uow, meeting).get(item.id)) is None:
+    """Return an agenda item's pending item and its locked task.
+
+    The item must still be pending in the version that was presented to the committee.
+    """
+    if (pending_item := matters_of(uow, meeting).get(item.id)) is None:
         raise errors.NotWaiting
     try:
-        task = uow.tasks.hold(matter.task.id) if matter.task else None
+        task = uow.tasks.hold(pending_item.task.id) if pending_item.task else None
     except TaskNotActive as error:
         raise errors.NotWaiting from error
-    if version_of(uow, matter) != item.shown:
+    if version_of(uow, pending_item) != item.shown:
         raise errors.ItemChanged
-    return matter, task
+    return pending_item, task
 
 
 def _check_procedure(meeting: Meeting, item: Item, votes: Votes | None) -> None:
+    """Raise an error unless the item has a quorum, a chair who takes part and a valid vote."""
     if not meeting.chair:
         raise errors.NotHeld
     if not (quorum := meeting.quorum(item)).is_met:

@@ -28,8 +28,8 @@ class HeldSeat(NamedTuple):
 def held_seats(session: Session, committee: Committee, day: dt.date) -> list[HeldSeat]:
     """Return the seats as they are held at the end of a day.
 
-    An ex officio seat always takes its holder from the register. Any other keeps a typed name, and otherwise takes
-    the register's name if that is unambiguous.
+    An ex officio seat always takes its holder from the register. Any other seat keeps the name that was typed for it.
+    If it has none, it takes the register's name where that is unambiguous.
     """
     posts = _posts_of(
         committee.seats, posts_at(session, committee.unit, dt.datetime.combine(day, dt.time.max, BANGKOK))
@@ -45,7 +45,7 @@ def held_seats(session: Session, committee: Committee, day: dt.date) -> list[Hel
 
 
 def _posts_of(seats: Sequence[Seat], posts: Sequence[Post]) -> list[Post | None]:
-    """Follow each seat's reference, or else its title. A title that two posts share matches neither."""
+    """Find each seat's post by its reference, or else by its title. A title that two posts share matches neither."""
     by_code = {post.code: post for post in posts}
     by_title: dict[str, Post | None] = {}
     for post in posts:

@@ -40,21 +40,21 @@ def committee_name(unit: str) -> str:
 
 
 def read_seats(pasted: str) -> list[tuple[str, str]]:
-    """Return positions and holders from a pasted list, without its numbering, heading and committee functions."""
+    """Return positions and holders from a pasted list, without its numbering, heading and committee roles."""
     if len(pasted) > MAX_SEATS * MAX_LINE:
         raise InvalidSeats(field="seats")
     seats = []
     for row in Splitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
         cells = [text for cell in row if (text := _FUNCTION.sub("", _NUMBERING.sub("", tidy(cell))))]
         if cells and _HEADINGS.isdisjoint(map(str.lower, cells)):
-            name = next((one for one in reversed(cells) if _PERSON.match(one)), cells[-1])
+            name = next((cell for cell in reversed(cells) if _PERSON.match(cell)), cells[-1])
             holder = cells.pop(cells.index(name)) if len(cells) > 1 else ""
             seats.append((" ".join(cells), holder))
     return seats
 
 
 def lock_committee(uow: Context, unit: str) -> Committee | None:
-    """Lock and return a unit's committee. The unit's row stands in for one that does not exist yet."""
+    """Lock and return a unit's committee. If it does not exist yet, lock the unit's row instead."""
     committee = uow.session.get(Committee, unit, with_for_update=True)
     if committee is None:
         uow.session.get_one(Unit, unit, with_for_update={"key_share": True})
@@ -65,7 +65,10 @@ def lock_committee(uow: Context, unit: str) -> Committee | None:
 def save_committee(
     uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules, *, seen: str | None = None
 ) -> None:
-    """Replace the seats and rules, also in open meetings without a resolution. `seen` is the `mark` that was edited."""
+    """Replace the seats and rules of a committee, and of its open meetings that have no resolution.
+
+    `seen` is the committee's `mark` when the user loaded the page.
+    """
     access_of(uow).require_write(unit)
     if not MIN_SEATS <= len(seats) <= MAX_SEATS or any(not one[0] or len("".join(one)) > MAX_LINE for one in seats):
         raise InvalidSeats(field="seats")
@@ -79,8 +82,8 @@ def save_committee(
     references = {seat.title: seat.reference for seat in committee.seats}
     committee.seats = [Seat(title=title, holder=holder, reference=references.get(title)) for title, holder in seats]
     uow.session.add(committee)
-    for seat, held in zip(committee.seats, held_seats(uow.session, committee, day_of(uow.now)), strict=True):
-        seat.reference = held.reference or None
+    for seat, held_seat in zip(committee.seats, held_seats(uow.session, committee, day_of(uow.now)), strict=True):
+        seat.reference = held_seat.reference or None
     for meeting in uow.session.scalars(select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN))).all():
         if not meeting.has_resolved:
             copy_seats(uow.session, committee, meeting)
@@ -88,7 +91,7 @@ def save_committee(
 
 
 def refresh_holders(session: Session, meeting: Meeting) -> None:
-    """Name the members as the registers do for the meeting's day. Once attendance is recorded, the names stay."""
+    """Update the members' names from the registers as of the meeting's day, unless attendance is recorded."""
     if meeting.chair or meeting.has_resolved:
         return
     seats = held_seats(session, session.get_one(Committee, meeting.unit), meeting.day)
@@ -99,19 +102,35 @@ def refresh_holders(session: Session, meeting: Meeting) -> None:
 
 def copy_seats(session: Session, committee: Committee, meeting: Meeting) -> None:
     """Give a meeting the current seats and rules. A seat that remains keeps its attendance and recusals."""
-    earlier, members, moved = list(meeting.members), [], {}
+    old_members, members, new_seat_numbers = list(meeting.members), [], {}
     seats = held_seats(session, committee, meeting.day)
     labels = {(seat.title, seat.holder) for seat in seats}
     for number, seat in enumerate(seats, 1):
         member = Member(seat=number, title=seat.title, holder=seat.holder, presence=Presence.ABSENT, representative="")
-        same = (one for one in earlier if one.title == seat.title)
-        if old := next(
-            (one for one in same if one.holder == seat.holder or (one.title, one.holder) not in labels), None
+        same_title = (candidate for candidate in old_members if candidate.title == seat.title)
+        # A seat remains if it has the same holder, or if its previous holder no longer has a seat with this title.
+        if old_member := next(
+            (
+                candidate
+                for candidate in same_title
+                if candidate.holder == seat.holder or (candidate.title, candidate.holder) not in labels
+            ),
+            None,
         ):
-            earlier.remove(old)
-            member.presence, member.representative, moved[old.seat] = old.presence, old.representative, number
+            old_members.remove(old_member)
+            member.presence, member.representative, new_seat_numbers[old_member.seat] = (
+                old_member.presence,
+                old_member.representative,
+                number,
+            )
         members.append(member)
-    meeting.settings, meeting.members, meeting.chair = committee.settings, members, moved.get(meeting.chair, 0)
+    meeting.settings, meeting.members, meeting.chair = (
+        committee.settings,
+        members,
+        new_seat_numbers.get(meeting.chair, 0),
+    )
     for item in meeting.items:
-        item.recusals = " ".join(str(moved[one]) for one in item.recused if one in moved)
-        item.chair = moved.get(item.chair, 0)
+        item.recusals = " ".join(
+            str(new_seat_numbers[old_number]) for old_number in item.recused if old_number in new_seat_numbers
+        )
+        item.chair = new_seat_numbers.get(item.chair, 0)

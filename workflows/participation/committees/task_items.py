@@ -20,21 +20,29 @@ from workflows.plans.rules.meeting_numbers import meeting_number
 
 
 def open_item(session: Session, task_id: str) -> Item | None:
-    """Return the undecided item of a task. If returned minutes reopened an earlier agenda, the later one counts."""
-    wanted = select(Item).join(Meeting).where(Item.source == TASK + task_id, Meeting.stage.in_(OPEN))
-    item = session.scalar(wanted.order_by(Item.id.desc()).limit(1))
+    """Return the undecided agenda item of a task.
+
+    Returned minutes can reopen an earlier agenda with the same task. The later item is then used.
+    """
+    query = select(Item).join(Meeting).where(Item.source == TASK + task_id, Meeting.stage.in_(OPEN))
+    item = session.scalar(query.order_by(Item.id.desc()).limit(1))
     return None if item is None or item.outcome else item
 
 
 def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
     """Return the earliest open meeting that can still take up a task."""
-    has_had_it = Meeting.items.any(Item.source == TASK + task_id)
-    wanted = select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN), Meeting.correction == "", ~has_had_it)
-    return session.scalar(wanted.order_by(Meeting.day, Meeting.id).limit(1))
+    has_task_on_agenda = Meeting.items.any(Item.source == TASK + task_id)
+    query = select(Meeting).where(
+        Meeting.unit == unit, Meeting.stage.in_(OPEN), Meeting.correction == "", ~has_task_on_agenda
+    )
+    return session.scalar(query.order_by(Meeting.day, Meeting.id).limit(1))
 
 
 def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
-    """Let a task's own form, the API and paper records complete it only for a meeting held outside the application."""
+    """Refuse to complete a resolution task in a way that bypasses a meeting recorded in the application.
+
+    The task's own form, the API and paper records may complete it only for a meeting held outside the application.
+    """
     if not isinstance(event, engine.events.TaskCompleted):
         return
     if not (unit := committee_unit(event.process_id, event.candidate_groups)):
@@ -46,15 +54,15 @@ def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None
     held_on = day(event.variables, "meeting_date") or day(event.variables, "document_date")
     if not (number and held_on and text(event.variables, "outcome")):
         return
-    has_resolved_it = Meeting.items.any((Item.source == TASK + event.task_id) & (Item.outcome != ""))
+    has_resolved_task = Meeting.items.any((Item.source == TASK + event.task_id) & (Item.outcome != ""))
     cited = select(Meeting.id).filter_by(unit=unit, number=meeting_number(number), day=held_on)
-    if session.scalar(cited.where(Meeting.stage != Stage.CANCELLED, ~has_resolved_it)):
+    if session.scalar(cited.where(Meeting.stage != Stage.CANCELLED, ~has_resolved_task)):
         raise NotResolvedThere(field="meeting_no")
 
 
 def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[CommitteeMeeting]:
     """Return the meetings that have resolved a task of these plans, or are about to."""
-    wanted = (
+    query = (
         select(Meeting, Item.shown, Step.document_id, Step.task_id)
         .join_from(Step, Item, Item.source == literal(TASK) + Step.task_id)
         .join(Meeting, Meeting.id == Item.meeting_id)
@@ -72,6 +80,6 @@ def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[C
             is_called=meeting.stage != Stage.DRAFT,
             has_final_minutes=bool(meeting.sha256),
         )
-        for meeting, shown, document_id, task_id in session.execute(wanted)
+        for meeting, shown, document_id, task_id in session.execute(query)
         if document_id is not None
     ]

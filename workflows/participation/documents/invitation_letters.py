@@ -29,7 +29,7 @@ _AT_THE_DOOR: Final = "โปรดแสดงรหัสนี้เมื่
 
 
 class Recipient(NamedTuple):
-    """An invitee's name, and what their QR code holds."""
+    """An invitee's name and the content of their QR code."""
 
     name: str
     address: str
@@ -37,33 +37,44 @@ class Recipient(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Original:
-    """The letter that is copied. It needs no database session."""
+    """The letter that is copied for each invitee. Printing it needs no database session."""
 
     letter: Letter
     style: Style
 
     def print_for(self, recipients: Sequence[Recipient], *, online: bool) -> bytes:
         """Return one PDF with all copies, or raise `NotPrinted`. Without `online`, the code only checks people in."""
-        blocks, note, to = letter_blocks(self.letter), marked(_ONLINE * online + _AT_THE_DOOR), marked(_TO)
+        blocks, note, to_label = letter_blocks(self.letter), marked(_ONLINE * online + _AT_THE_DOOR), marked(_TO)
         copies = []
         for recipient, address in recipients:
             name = marked(recipient, places=True)
-            own = [replace(one, text=name) if isinstance(one, Block) and one.label == to else one for one in blocks]
-            copies.append({"blocks": own, "name": name, "note": note, "address": address, "qr": list(qr_code(address))})
+            personal_blocks = [
+                replace(block, text=name) if isinstance(block, Block) and block.label == to_label else block
+                for block in blocks
+            ]
+            copies.append(
+                {
+                    "blocks": personal_blocks,
+                    "name": name,
+                    "note": note,
+                    "address": address,
+                    "qr": list(qr_code(address)),
+                }
+            )
         return as_pdf_copies(self.letter, copies, self.style)
 
 
 def original_of(read: UnitOfWork, round_: Round, site: str) -> Original:
     """Return the signed invitation. If it was signed by hand, return a sheet to enclose with that letter."""
-    document, held = round_.document, round_.consultation
-    task = invitation_signed_in(read, document, held.round)
+    document, consultation = round_.document, round_.consultation
+    task = invitation_signed_in(read, document, consultation.round)
     for occasion in letters_of_task(read, document, task) if task else ():
         if occasion.kind is LetterKind.INVITATION:
             order = order_of(read, occasion, site=site)
             return Original(*in_first_of(order.styles, partial(letter_of, order.facts)))
-    title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", invitation_of(read, held).time
-    when = when_words(held.meeting_date, time) if time else weekday_words(held.meeting_date)
-    heading = f"{title}\nร่าง{document.title}\n{when}\nณ {held.place}"
+    title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", invitation_of(read, consultation).time
+    when = when_words(consultation.meeting_date, time) if time else weekday_words(consultation.meeting_date)
+    heading = f"{title}\nร่าง{document.title}\n{when}\nณ {consultation.place}"
     imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=NOTHING)
     forms = Forms(imprint=imprint, foot=[""], summary=[], briefs=[])
     return Original(Letter(forms, [Block("title", heading), Block("line", "", _TO)], b""), Style())

@@ -1,4 +1,4 @@
-"""The one table of a round's answers: as its PDF, as a spreadsheet's rows, and as the annex of the plan book."""
+"""Builds the table of a round's answers, which the PDF, the spreadsheet and the plan book's annex share."""
 
 from __future__ import annotations
 
@@ -42,8 +42,14 @@ STANDINGS: Final[Mapping[str, str]] = {
     Standing.ANSWERED: "ผู้จัดทำแผนชี้แจงไว้ในแผนฉบับต่อมาแล้ว",
 }
 _COLUMNS: Final = {
-    "ที่": 5, "เรื่อง": 26, "จำนวนความเห็น": 10, "ผลการพิจารณา": 12, "เหตุผล": 38, "ผลต่อแผน": 42, "ในแผนที่อนุมัติ": 30,
-}  # fmt: skip
+    "ที่": 5,
+    "เรื่อง": 26,
+    "จำนวนความเห็น": 10,
+    "ผลการพิจารณา": 12,
+    "เหตุผล": 38,
+    "ผลต่อแผน": 42,
+    "ในแผนที่อนุมัติ": 30,
+}
 
 
 def worded_for(row: Row, text: str, status: EffectStatus | None = None) -> str:
@@ -58,26 +64,26 @@ def status_lines(row: Row, status: EffectStatus) -> list[str]:
     lines = [worded_for(row, STANDINGS[status.standing], status)]
     if status.loss:
         lines.append(f"เหตุผล: {status.reason}" if status.reason else "ผู้จัดทำแผนยังไม่ได้ชี้แจงเหตุผล")
-    for one in status.lines:
-        promised, now = (f"“{text}”" if text else "ไม่มีรายการนี้" for text in (one.was, one.now))
-        lines.append(f"{one.label}: ตอบไว้ว่า {promised} ขณะนี้ {now}")
+    for change in status.lines:
+        promised, current = (f"“{text}”" if text else "ไม่มีรายการนี้" for text in (change.was, change.now))
+        lines.append(f"{change.label}: ตอบไว้ว่า {promised} ขณะนี้ {current}")
     return lines
 
 
 def sheet_of(session: Session, round_: Round, edition: int | None = None) -> Sheet:
     """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
-    rows, held = rows_of(session, round_, edition=edition), round_.consultation
-    status = next((one for row in rows for _proof, one in row.effects if one), None)
+    rows, consultation = rows_of(session, round_, edition=edition), round_.consultation
+    status = next((effect_status for row in rows for _proof, effect_status in row.effects if effect_status), None)
     columns = list(_COLUMNS)[: None if status else -1]
-    cells = [_cells(place, row)[: len(columns)] for place, row in enumerate(rows, 1)]
-    heads = [Cell(worded_for(rows[0], one, status) if rows else one) for one in columns]
-    name = f"การรับฟังความคิดเห็นครั้งที่ {held.round}"
+    cells = [_cells(number, row)[: len(columns)] for number, row in enumerate(rows, 1)]
+    headings = [Cell(worded_for(rows[0], column, status) if rows else column) for column in columns]
+    name = f"การรับฟังความคิดเห็นครั้งที่ {consultation.round}"
     return Sheet(
-        form="" if held.published_at else "ร่าง ยังไม่เผยแพร่",
+        form="" if consultation.published_at else "ร่าง ยังไม่เผยแพร่",
         name=name,
         title=[f"{TITLE} {name}", round_.document.title],
         lines=list(_lines(session, round_)),
-        tables=[Table([_COLUMNS[one] for one in columns], [heads], cells, SMALL)],
+        tables=[Table([_COLUMNS[column] for column in columns], [headings], cells, SMALL)],
         notes=[],
         wide=True,
     )
@@ -90,38 +96,45 @@ def annex_of(session: Session, consultation: Consultation, edition: Edition) -> 
 
 
 def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
-    found = tally(session, round_)
-    each = (f"{WORDS[how] if how else 'ไม่มีคำตอบ'} {count:,}" for how, count in found.dispositions.items())
-    yield "ความเห็นที่นำมาพิจารณา", f"{sum(found.ways.values()):,} ข้อ ({' · '.join(each)})"
+    totals = tally(session, round_)
+    counts = (
+        f"{WORDS[disposition] if disposition else 'ไม่มีคำตอบ'} {count:,}"
+        for disposition, count in totals.dispositions.items()
+    )
+    yield "ความเห็นที่นำมาพิจารณา", f"{sum(totals.ways.values()):,} ข้อ ({' · '.join(counts)})"
     yield (
         "ความเห็นที่ไม่ได้นำมาพิจารณา",
-        f"เจ้าหน้าที่ระงับไว้ {found.withheld:,} ข้อ · ผู้ส่งถอนเอง {found.withdrawn:,} ข้อ",
+        f"เจ้าหน้าที่ระงับไว้ {totals.withheld:,} ข้อ · ผู้ส่งถอนเอง {totals.withdrawn:,} ข้อ",
     )
     signer = "ผู้ว่าราชการจังหวัด" if round_.document.level == Level.PROVINCE else "หัวหน้ากลุ่มจังหวัด"
-    for early in early_closings(session, round_):
-        days = f"ประกาศไว้ถึงวันที่ {day_words(early.advertised_day)} ปิดรับวันที่ {day_words(early.last_day)}"
-        order = f"ตามคำสั่ง{signer} ที่ {early.order_number} ลงวันที่ {day_words(early.order_date)} เหตุผล: {early.reason}"
-        yield CLOSED_EARLY, f"{days} {order if early.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
-    for one in skips_of(session, round_.document):
-        if one.round == round_.consultation.round:
-            yield "ขั้นตอนที่ข้ามเป็นกรณีพิเศษ", f"{one.name}: {one.reason} ({one.legal_basis})"
+    for closing in early_closings(session, round_):
+        days = f"ประกาศไว้ถึงวันที่ {day_words(closing.advertised_day)} ปิดรับวันที่ {day_words(closing.last_day)}"
+        order = (
+            f"ตามคำสั่ง{signer} ที่ {closing.order_number} ลงวันที่ {day_words(closing.order_date)} เหตุผล: {closing.reason}"
+        )
+        yield CLOSED_EARLY, f"{days} {order if closing.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
+    for skip in skips_of(session, round_.document):
+        if skip.round == round_.consultation.round:
+            yield "ขั้นตอนที่ข้ามเป็นกรณีพิเศษ", f"{skip.name}: {skip.reason} ({skip.legal_basis})"
 
 
-def _cells(place: int, row: Row) -> list[Cell]:
+def _cells(number: int, row: Row) -> list[Cell]:
     reason = [row.reason, row.passed_to and f"ส่งต่อให้ {row.passed_to}", row.reply and f"หน่วยงานตอบว่า {row.reply}"]
     effects = [
-        text for one, _is in row.effects for text in (f"{EFFECTS[one.kind]}: {one.name}", *map(_told, one.lines))
-    ]
-    kept = [(proof, one) for proof, one in row.effects if one and not one.loss]
-    has_several = len({proof.name for proof, _status in row.effects}) > 1
-    standings = [
         text
-        for proof, one in (*row.losses, *kept)
-        for text in (f"{proof.name}:" if has_several else "", *status_lines(row, one))
+        for proof, _status in row.effects
+        for text in (f"{EFFECTS[proof.kind]}: {proof.name}", *map(_told, proof.lines))
     ]
-    texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, standings))
+    retained_effects = [(proof, status) for proof, status in row.effects if status and not status.loss]
+    has_several = len({proof.name for proof, _status in row.effects}) > 1
+    statuses = [
+        text
+        for proof, status in (*row.losses, *retained_effects)
+        for text in (f"{proof.name}:" if has_several else "", *status_lines(row, status))
+    ]
+    texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, statuses))
     return [
-        _number(place),
+        _number(number),
         Cell(row.topic or NO_TOPIC),
         _number(row.count),
         Cell(WORDS[row.disposition]),

@@ -1,4 +1,4 @@
-"""Prints the book of every approved plan for the public, and prints it again when what is public changes."""
+"""Prints a public book for every approved plan, and reprints it when the public content changes."""
 
 from __future__ import annotations
 
@@ -42,7 +42,10 @@ def public_book(session: Session, document: Document) -> PublicBook | None:
 
 
 class PublicBookPrinter(LeasedRunner):
-    """Finds the approved plans itself, so it also covers those of earlier releases and of offices' own diagrams."""
+    """The job that prints the public books.
+
+    It searches for approved plans itself, so it also covers plans from earlier releases and from custom diagrams.
+    """
 
     table = PublicBook
     failure_event = "printing_failed"
@@ -61,7 +64,7 @@ class PublicBookPrinter(LeasedRunner):
             self._start(self.print_due)
 
     def print_due(self) -> int:
-        """Order the books that are missing or outdated, print them, and return how many jobs ran."""
+        """Queue the books that are missing or outdated, print them, and return how many jobs ran."""
         with self._engine.reading() as read:
             ordered = {tuple(row) for row in read.session.execute(select(PublicBook.document_id, PublicBook.stamp))}
             outdated = [order for order in _stamps(read.session).items() if order not in ordered]
@@ -71,7 +74,8 @@ class PublicBookPrinter(LeasedRunner):
 
     def _order(self, document_id: int, stamp: str) -> None:
         with self._engine.unit_of_work() as uow:
-            uow.session.get(Document, document_id, with_for_update=True)  # Two workers take turns.
+            # The lock serialises concurrent workers.
+            uow.session.get(Document, document_id, with_for_update=True)
             book = uow.session.get(PublicBook, document_id, with_for_update=True)
             book = book or PublicBook(document_id=document_id, turn=0)
             if book.stamp != stamp:
@@ -85,20 +89,20 @@ class PublicBookPrinter(LeasedRunner):
     def _execute(self, lease: Lease) -> None:
         with self._engine.reading() as read:
             source = self._source(read.session, read.session.get_one(Document, lease.job_id), read.now)
-            printed = read.session.get_one(PublicBook, lease.job_id).source_sha256
+            printed_sha256 = read.session.get_one(PublicBook, lease.job_id).source_sha256
         if source is None:
             self._finish(lease, pdf=b"", size=0, source_sha256="")
             return
         file, manuscript = source
         sha256 = hashlib.sha256(manuscript.file + repr((manuscript.imprint, manuscript.annex)).encode()).hexdigest()
-        if sha256 == printed:
+        if sha256 == printed_sha256:
             self._finish(lease)
             return
         files, _style = manuscript.print_book(
             lambda _version, _error: None, lambda _steps: self._renew(lease), files=self._files
         )
         pdf = files[BookFormat.PDF]
-        # The office gets its own, unmasked book without asking, too.
+        # Also queue the office's own, unmasked book.
         self._finish(lease, lambda uow: ask_for_book(uow, file), pdf=pdf, size=len(pdf), source_sha256=sha256)
 
     @override
@@ -106,7 +110,10 @@ class PublicBookPrinter(LeasedRunner):
         self._release(lease, _RETRY_AFTER, attempts=0)
 
     def _source(self, session: Session, document: Document, now: dt.datetime) -> tuple[PlanFile, Manuscript] | None:
-        """Return what to print. A plan whose chapters were written elsewhere has only its uploaded book."""
+        """Return the content file and the masked manuscript to print, if any.
+
+        A plan whose chapters were written outside the application has only its uploaded book.
+        """
         number = approved_edition(session, document)
         content = None if document.is_registered else public_content(session, document, number)
         if content is None or not any(chapter.body.is_written for chapter in content.every(Section)):
@@ -115,8 +122,8 @@ class PublicBookPrinter(LeasedRunner):
         return file, masked_manuscript(book_manuscript(session, file, site=self._site, now=now), content)
 
 
-def _stamps(session: Session, *only: ColumnElement[bool]) -> dict[int, str]:
-    """Return for each approved plan a text that changes with everything that decides what its book may show."""
+def _stamps(session: Session, *conditions: ColumnElement[bool]) -> dict[int, str]:
+    """Return a stamp for each approved plan, which changes whenever its book's public content may change."""
     newest = select(Release.catalogue, func.max(Release.id)).group_by(Release.catalogue)
     releases = {row[0]: row[1] for row in session.execute(newest)}
     decision = select(func.max(Decision.id)).where(Decision.document_id == Document.id).scalar_subquery()
@@ -124,7 +131,7 @@ def _stamps(session: Session, *only: ColumnElement[bool]) -> dict[int, str]:
     is_approved = Document.state.in_((DocumentState.APPROVED, DocumentState.ANNOUNCED))
     plans = select(Document.id, Document.unit, Document.state, decision, withholding)
     stamps = {}
-    for document_id, unit, *facts in session.execute(plans.where(is_approved, DEVELOPMENT_PLAN, *only)):
+    for document_id, unit, *facts in session.execute(plans.where(is_approved, DEVELOPMENT_PLAN, *conditions)):
         catalogues = sorted({unit, cluster_of(unit) or unit, *provinces_around(unit)})
         stamps[document_id] = " ".join(map(str, [*facts, *(releases.get(code, 0) for code in catalogues)]))
     return stamps

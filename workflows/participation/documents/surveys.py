@@ -1,4 +1,4 @@
-"""A survey on paper: the questionnaire, slips with personal links, and the report of its results."""
+"""Prints a survey's questionnaire, the slips with personal links, and the report of its results."""
 
 from __future__ import annotations
 
@@ -18,14 +18,15 @@ def printed_form(survey: Survey, questions: Sequence[Question], day: dt.date) ->
     """Return the questionnaire as a PDF. The options are numbered for the typist, unless they are numbers."""
     rows = [
         {
-            "text": marked(f"{number}. {one.text}"),
-            "kind": one.kind.value,
-            "other": one.has_other,
+            "text": marked(f"{number}. {question.text}"),
+            "kind": question.kind.value,
+            "other": question.has_other,
             "options": [
-                marked(f"({code}) {text}" if one.has_codes else text) for code, text in enumerate(one.options, 1)
+                marked(f"({code}) {text}" if question.has_codes else text)
+                for code, text in enumerate(question.options, 1)
             ],
         }
-        for number, one in enumerate(questions, 1)
+        for number, question in enumerate(questions, 1)
     ]
     return _printed(survey, day, introduction=marked(survey.introduction), questions=rows)
 
@@ -41,12 +42,12 @@ def results_report(plan_title: str, sections: Sequence[tuple[str, Results]], day
     blocks: list[Block] = ["ร้อยละคิดจากผู้ที่ตอบคำถามข้อนั้น รายงานนี้ไม่รวมคำตอบแบบเขียน"]
     for heading, results in sections:
         blocks.append(Heading(heading))
-        for question in (one for one in results.questions if one.options):
+        for question in (question for question in results.questions if question.options):
             if (tally := results.total(question)) is None:
                 blocks.append(f"{question.text}: ไม่แสดงผล เนื่องจากมีผู้ตอบน้อย")
                 continue
             average = "" if tally.average is None else f" (คะแนนเฉลี่ย {tally.average} จาก {max(question.scores)})"
-            rows = [(question.label(one), tally.counts[one], tally.percent(one)) for one in tally.ranked]
+            rows = [(question.label(option), tally.counts[option], tally.percent(option)) for option in tally.ranked]
             columns = (Column(question.text, 40), Column("จำนวน (คน)"), Column("ร้อยละ"))
             blocks.append(Grid(columns, rows, (f"ผู้ตอบข้อนี้{average}", tally.answered, None)))
     return Report(title="รายงานผลการสำรวจความคิดเห็นประชาชน", subtitle=plan_title, day=day, blocks=blocks)

@@ -1,4 +1,4 @@
-"""Staff record who has arrived. Several desks can work at once."""
+"""Records who has arrived at a consultation meeting. Several check-in desks can work at once."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class Result(StrEnum):
-    """What a scan or a click has done."""
+    """The result of scanning a code or marking an invitee."""
 
     ARRIVED = "arrived"
     REPEATED = "repeated"
@@ -33,7 +33,7 @@ class Result(StrEnum):
 
 
 class CheckIn(NamedTuple):
-    """A result, with the invitee that it concerns."""
+    """The result of a check-in, with the invitee that it concerns."""
 
     result: Result
     invitee: Invitee | None = None
@@ -66,16 +66,16 @@ def mark_many(
     numbers: str = "",
     shown: Mapping[int, str] | None = None,
 ) -> list[Invitee]:
-    """Set presences by invitation, and check in the printed list's `numbers`. Other invitees keep their presence.
+    """Set the presence of several invitees, and check in those with these `numbers` on the printed list.
 
-    `shown` holds the presences that the page showed, without the absent invitees. An invitee whose presence somebody
-    else has changed differently since then keeps it, and is returned.
+    Other invitees keep their presence. `shown` holds the presences that the page showed, without the absent invitees.
+    If another user has made a conflicting change to an invitee since then, that invitee is left unchanged and returned.
     """
     begin_staff_work(uow, round_)
-    listed = invitees(uow.session, round_.id)
-    signed = _numbers_in(numbers, len(listed))
-    kept = []
-    for number, invitee in enumerate(listed, 1):
+    all_invitees = invitees(uow.session, round_.id)
+    signed_numbers = _numbers_in(numbers, len(all_invitees))
+    conflicts = []
+    for number, invitee in enumerate(all_invitees, 1):
         stored = invitee.participation.presence or Presence.ABSENT
         presence = changes.get(invitee.invitation.id)
         if (
@@ -83,19 +83,19 @@ def mark_many(
             and shown is not None
             and stored not in {presence, shown.get(invitee.invitation.id, Presence.ABSENT)}
         ):
-            kept.append(invitee)
+            conflicts.append(invitee)
         elif presence:
             _record(invitee, presence)
-        elif number in signed:
+        elif number in signed_numbers:
             _record(invitee, _on_arrival(invitee))
-    return kept
+    return conflicts
 
 
 def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> None:
     """Record somebody without an invitation. The same name counts once."""
     begin_staff_work(uow, round_)
     name, sector = uninvited_name(uow.session, round_, name), checked_choice(sector, ("", *Sector), "sector")
-    if name_key(name) not in {name_key(one.name) for one in walk_ins(uow.session, round_.id)}:
+    if name_key(name) not in {name_key(walk_in.name) for walk_in in walk_ins(uow.session, round_.id)}:
         uow.session.add(WalkIn(consultation_id=round_.id, name=name, sector=sector, arrived_at=uow.now))
         uow.session.flush()
 
@@ -106,11 +106,11 @@ def remove_walk_in(uow: UnitOfWork, round_: Round, walk_in_id: int) -> None:
     uow.session.execute(delete(WalkIn).filter_by(consultation_id=round_.id, id=walk_in_id))
 
 
-def _numbers_in(typed: str, last: int) -> set[int]:
+def _numbers_in(text: str, last: int) -> set[int]:
     numbers: set[int] = set()
-    for part in set(re.sub(" ?(?:[-–—]|ถึง) ?", "-", canonical(typed)).replace(",", " ").split()):
-        found = re.fullmatch("([0-9]{1,5})(?:-([0-9]{1,5}))?", part)
-        start, end = (int(found[1]), int(found[2] or found[1])) if found else (0, 0)
+    for part in set(re.sub(" ?(?:[-–—]|ถึง) ?", "-", canonical(text)).replace(",", " ").split()):
+        match = re.fullmatch("([0-9]{1,5})(?:-([0-9]{1,5}))?", part)
+        start, end = (int(match[1]), int(match[2] or match[1])) if match else (0, 0)
         if not 1 <= start <= end <= last:
             raise InvalidNumbers(field="numbers")
         numbers.update(range(start, end + 1))
@@ -118,16 +118,21 @@ def _numbers_in(typed: str, last: int) -> set[int]:
 
 
 def _on_arrival(invitee: Invitee) -> str:
-    row = invitee.participation
-    return row.presence or (Presence.REPRESENTED if row.reply == Reply.REPRESENTED else Presence.ATTENDED)
+    participation = invitee.participation
+    return participation.presence or (
+        Presence.REPRESENTED if participation.reply == Reply.REPRESENTED else Presence.ATTENDED
+    )
 
 
 def _record(invitee: Invitee, presence: str, arrived_at: dt.datetime | None = None) -> CheckIn:
-    """Only the desk knows the time of an arrival. The signed list may be ticked days later."""
-    row = invitee.participation
+    """Store an invitee's presence.
+
+    Only the check-in desk passes `arrived_at`, because the signed list may be entered days later.
+    """
+    participation = invitee.participation
     if checked_choice(presence, Presence, "presence") == Presence.ABSENT:
-        row.presence = row.arrived_at = None
+        participation.presence = participation.arrived_at = None
         return CheckIn(Result.UNDONE, invitee)
-    result = Result.REPEATED if row.presence == presence else Result.ARRIVED
-    row.presence, row.arrived_at = presence, row.arrived_at or arrived_at
+    result = Result.REPEATED if participation.presence == presence else Result.ARRIVED
+    participation.presence, participation.arrived_at = presence, participation.arrived_at or arrived_at
     return CheckIn(result, invitee)

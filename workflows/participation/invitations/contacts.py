@@ -1,4 +1,4 @@
-"""The queue of invitation emails, and when the personal data of invitations is deleted."""
+"""Manages the queue of invitation emails, and selects the expired personal data of invitations."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from workflows.plans.states import FINAL_STATES
 
 
 def has_due_email(session: Session, now: dt.datetime) -> bool:
-    """Tell whether an email waits to be sent."""
+    """Return whether an email is due to be sent."""
     return bool(session.scalar(select(exists().where(InviteeContact.send_at <= now))))
 
 
 def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invitee | None:
-    """Reserve the next due email. Those whose link or meeting has ended are dropped."""
+    """Reserve the next due email. Emails whose link or meeting has ended are dropped."""
     due = select(InviteeContact).where(InviteeContact.send_at <= now).order_by(InviteeContact.send_at).limit(1)
     while contact := session.scalar(due.with_for_update(skip_locked=True)):
         round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)

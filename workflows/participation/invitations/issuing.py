@@ -36,9 +36,9 @@ VALID_AFTER_MEETING: Final = dt.timedelta(days=14)
 def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     """Give each new invitation a link, and queue its email if the register has an address and the meeting is ahead."""
     unlinked = select(Invitation).outerjoin(Participation).where(Participation.link_id.is_(None))
-    new = session.scalars(unlinked.where(Invitation.consultation_id == round_.id).order_by(Invitation.id)).all()
-    issued = [links.new_link(PURPOSE, _expiry(round_, now)) for _ in new]
-    session.add_all(issued)
+    invitations = session.scalars(unlinked.where(Invitation.consultation_id == round_.id).order_by(Invitation.id)).all()
+    new_links = [links.new_link(PURPOSE, _expiry(round_, now)) for _ in invitations]
+    session.add_all(new_links)
     session.flush()
     day = round_.consultation.meeting_date
     is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
@@ -46,7 +46,7 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     for name, addresses in invitation_addresses(session, round_.document.unit, now) if is_ahead else ():
         key = name_key(name)
         emails[key] = "" if key in emails else addresses  # a namesake must not receive the link
-    for invitation, link in zip(new, issued, strict=True):
+    for invitation, link in zip(invitations, new_links, strict=True):
         session.add(Participation(invitation_id=invitation.id, link_id=link.id))
         if email := ", ".join(find_addresses(emails.get(name_key(invitation.name), "").replace(",", ", "))):
             session.add(InviteeContact(invitation_id=invitation.id, email=email, send_at=now))
@@ -62,11 +62,11 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     session.add(invitation)
     session.flush()
     issue_links(session, round_, uow.now)
-    for one in walk_ins(session, round_.id):
-        if name_key(one.name) == name_key(name):
+    for walk_in in walk_ins(session, round_.id):
+        if name_key(walk_in.name) == name_key(name):
             participation = session.get_one(Participation, invitation.id)
-            participation.presence, participation.arrived_at = Presence.ATTENDED, one.arrived_at
-            session.delete(one)
+            participation.presence, participation.arrived_at = Presence.ATTENDED, walk_in.arrived_at
+            session.delete(walk_in)
     return invitation.id
 
 
@@ -74,13 +74,13 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     """Queue an email with the invitee's link. A revoked or expired link is replaced first."""
     begin_staff_work(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
-    found = find_addresses(email) if len(email) <= MAX_NAME else []
-    if not found:
+    addresses = find_addresses(email) if len(email) <= MAX_NAME else []
+    if not addresses:
         raise InvalidEmail(field="email")
     if not invitee.link.is_valid(uow.now):
         reissue_link(uow, round_, invitation_id)
     contact = contact_of(uow.session, invitee)
-    contact.email, contact.attempts, contact.send_at, contact.sent_at = ", ".join(found), 0, uow.now, None
+    contact.email, contact.attempts, contact.send_at, contact.sent_at = ", ".join(addresses), 0, uow.now, None
 
 
 def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:

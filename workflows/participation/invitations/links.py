@@ -1,4 +1,8 @@
-"""Personal links. A code is a link's id and an 80-bit HMAC, in digits so that it survives any keyboard layout."""
+"""Creates and verifies personal links.
+
+A link's code is its ID followed by an 80-bit HMAC. It consists of digits, so that it can be read in any keyboard
+layout.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,7 @@ def find_link(session: Session, code: str, secret: str, *, purpose: str) -> Pers
 def scanned_code(typed: str) -> str | None:
     """Return the code at the end of what a scanner or a person typed, in an English or Thai keyboard layout."""
     end = "".join(typed.split())[-_LENGTH:]
-    # Every code starts with a zero, which tells the layouts apart.
+    # Every code starts with a zero, which distinguishes the layouts.
     readings = (arabic(end), *(end.translate(layout) for layout in _THAI_LAYOUTS))
     return min(filter(_CODE.fullmatch, readings), default=None)
 

@@ -14,7 +14,7 @@ from workflows.plans.models import Consultation, Invitation
 
 
 class Reply(StrEnum):
-    """What an invitee says before the meeting."""
+    """An invitee's reply to the invitation."""
 
     COMING = "coming"
     REPRESENTED = "represented"
@@ -33,7 +33,7 @@ class PersonalLink(Base):
     revoked_at: Mapped[Moment | None]
 
     def is_valid(self, now: dt.datetime) -> bool:
-        """Tell whether the link is neither revoked nor expired."""
+        """Return whether the link is neither revoked nor expired."""
         return self.revoked_at is None and now < self.expires_at
 
 

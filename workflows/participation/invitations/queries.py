@@ -30,13 +30,19 @@ _INVITEES: Final = (
 )
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
 _ABBREVIATIONS: Final = {
-    "อบต": "องค์การบริหารส่วนตำบล", "อบจ": "องค์การบริหารส่วนจังหวัด", "ทต.": "เทศบาลตำบล", "ทม.": "เทศบาลเมือง",
-    "ทน.": "เทศบาลนคร", "สนง": "สำนักงาน", ".": "", " ": "",
-}  # fmt: skip
+    "อบต": "องค์การบริหารส่วนตำบล",
+    "อบจ": "องค์การบริหารส่วนจังหวัด",
+    "ทต.": "เทศบาลตำบล",
+    "ทม.": "เทศบาลเมือง",
+    "ทน.": "เทศบาลนคร",
+    "สนง": "สำนักงาน",
+    ".": "",
+    " ": "",
+}
 
 
 class Invitee(NamedTuple):
-    """The rows of one invitation."""
+    """The database rows that belong to one invitation."""
 
     invitation: Invitation
     participation: Participation
@@ -50,7 +56,7 @@ class Invitee(NamedTuple):
 
 
 class Headcount(NamedTuple):
-    """The numbers at the door."""
+    """The numbers of invitees and arrivals at a meeting."""
 
     invited: int
     arrived: int
@@ -59,31 +65,35 @@ class Headcount(NamedTuple):
 
 def get_meeting(session: Session, unit: str, round_id: int) -> Round:
     """Return a unit's consultation whose invitation is signed, or raise `NotFound`."""
-    wanted = _ROUNDS.where(Document.unit == unit, Consultation.id == round_id, Consultation.meeting_date.is_not(None))
-    if row := session.execute(wanted).first():
+    query = _ROUNDS.where(Document.unit == unit, Consultation.id == round_id, Consultation.meeting_date.is_not(None))
+    if row := session.execute(query).first():
         return Round(*row)
     raise NotFound("There is no such consultation meeting.")
 
 
 def is_open(session: Session, round_: Round) -> bool:
-    """Tell whether a meeting still awaits its minutes, and no later round has replaced it."""
-    held = round_.consultation
-    if held.held_on or not round_.takes_opinions or round_.document.state in FINAL_STATES:
+    """Return whether a meeting still awaits its minutes, and no later round has replaced it."""
+    consultation = round_.consultation
+    if consultation.held_on or not round_.takes_opinions or round_.document.state in FINAL_STATES:
         return False
-    later = exists().where(Consultation.document_id == held.document_id, Consultation.round > held.round)
+    later = exists().where(
+        Consultation.document_id == consultation.document_id, Consultation.round > consultation.round
+    )
     return not session.scalar(select(later))
 
 
 def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]:
     """Return the invitees in the order of the signed list. Each word of `search` must be in one of their names."""
-    found = [Invitee(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
+    matches = [Invitee(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
     for word in search.split():
         # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
         short, dot, rest = word.rpartition(".")
         whole, parts = name_key(word), (name_key(short + dot), name_key(rest))
-        keys = ((one, name_key(f"{one.invitation.name} {one.representative}")) for one in found)
-        found = [one for one, key in keys if word in key or whole in key or all(part in key for part in parts)]
-    return found
+        keys = ((invitee, name_key(f"{invitee.invitation.name} {invitee.representative}")) for invitee in matches)
+        matches = [
+            invitee for invitee, key in keys if word in key or whole in key or all(part in key for part in parts)
+        ]
+    return matches
 
 
 def name_key(name: str) -> str:
@@ -96,8 +106,8 @@ def name_key(name: str) -> str:
 
 def get_invitee(session: Session, round_id: int, invitation_id: int) -> Invitee:
     """Return an invitee of a consultation, or raise `NotFound`."""
-    wanted = _INVITEES.where(Invitation.consultation_id == round_id, Invitation.id == invitation_id)
-    if row := session.execute(wanted).first():
+    query = _INVITEES.where(Invitation.consultation_id == round_id, Invitation.id == invitation_id)
+    if row := session.execute(query).first():
         return Invitee(*row)
     raise NotFound("There is no such invitation.")
 
@@ -110,27 +120,37 @@ def find_by_code(session: Session, code: str, secret: str) -> Invitee | None:
 
 
 def walk_ins(session: Session, round_id: int) -> Sequence[WalkIn]:
-    """Return those who arrived without an invitation, in order of arrival."""
+    """Return the people who arrived without an invitation, in order of arrival."""
     return session.scalars(select(WalkIn).filter_by(consultation_id=round_id).order_by(WalkIn.id)).all()
 
 
 def check_in_day(invited: Sequence[Invitee]) -> dt.date | None:
     """Return the day on which the desk checked in most invitees, so that an earlier test scan does not count."""
-    days = Counter(day_of(at) for invitee in invited if (at := invitee.participation.arrived_at))
+    days = Counter(day_of(arrived_at) for invitee in invited if (arrived_at := invitee.participation.arrived_at))
     return max(days, key=lambda day: (days[day], day), default=None)
 
 
 def headcount(session: Session, round_id: int) -> Headcount:
     """Count the invitees and the arrivals."""
-    others = select(func.count()).where(WalkIn.consultation_id == round_id).scalar_subquery()
-    counts = select(func.count(), func.count(Participation.presence), others).join_from(Participation, Invitation)
+    walk_in_count = select(func.count()).where(WalkIn.consultation_id == round_id).scalar_subquery()
+    counts = select(func.count(), func.count(Participation.presence), walk_in_count).join_from(
+        Participation, Invitation
+    )
     return Headcount(*session.execute(counts.where(Invitation.consultation_id == round_id)).one())
 
 
 def presences(session: Session, round_: Round) -> dict[int | None, str | None]:
-    """Return how each invitee who came was present, by invitation. Recorded minutes override the check-in."""
+    """Return the presence of each invitee who came, by invitation ID. Recorded minutes override the check-in."""
     if round_.consultation.held_on:
         recorded = select(Attendance.invitation_id, Attendance.presence).filter_by(consultation_id=round_.id)
-        return {key: how for key, how in session.execute(recorded) if key and how != Presence.ABSENT}
+        return {
+            invitation_id: presence
+            for invitation_id, presence in session.execute(recorded)
+            if invitation_id and presence != Presence.ABSENT
+        }
     arrived = select(Participation.invitation_id, Participation.presence).join(Invitation)
-    return {key: how for key, how in session.execute(arrived.where(Invitation.consultation_id == round_.id)) if how}
+    return {
+        invitation_id: presence
+        for invitation_id, presence in session.execute(arrived.where(Invitation.consultation_id == round_.id))
+        if presence
+    }

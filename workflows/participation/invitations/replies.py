@@ -1,4 +1,4 @@
-"""What an invitee does with a valid link: reply and comment. Neither records an arrival."""
+"""Stores the replies and comments that invitees send through their links. Neither counts as an arrival."""
 
 from __future__ import annotations
 
@@ -46,30 +46,36 @@ def open_link(session: Session, code: str, secret: str, now: dt.datetime) -> Inv
 
 
 def reply(session: Session, invitee: Invitee, answer: str, representative: str = "") -> None:
-    """Store or change a reply. A representative's name may follow later, and no other reply keeps one."""
+    """Store or change a reply.
+
+    A representative's name is optional, and is stored only if the invitee replies that they will be represented.
+    """
     lock_open(session, round_of(session, invitee.invitation.consultation_id))
     invitee.participation.reply = checked_choice(answer, Reply, "reply")
     is_named = answer == Reply.REPRESENTED and representative.strip()
     contact_of(session, invitee).representative = checked_name(representative, "representative") if is_named else ""
 
 
-def change_reply(session: Session, invitee: Invitee, sent: ReplyValues, shown: ReplyValues | None) -> bool:
-    """Store what the invitee changed on a page that showed `shown`. Return whether a newer value was kept instead."""
+def change_reply(session: Session, invitee: Invitee, submitted: ReplyValues, shown: ReplyValues | None) -> bool:
+    """Store the fields that the invitee changed, compared with the values `shown` on their page.
+
+    Return whether a newer stored value was kept instead of a submitted one.
+    """
     if shown is None:
-        reply(session, invitee, *sent)
+        reply(session, invitee, *submitted)
         return False
-    checked_choice(sent.answer, Reply, "reply")
+    checked_choice(submitted.answer, Reply, "reply")
     lock_open(session, round_of(session, invitee.invitation.consultation_id))
     contact = contact_of(session, invitee)
     session.refresh(contact)
     session.refresh(invitee.participation)
-    if sent.answer == Reply.REPRESENTED and sent.representative != shown.representative:
-        reply(session, invitee, *sent)
+    if submitted.answer == Reply.REPRESENTED and submitted.representative != shown.representative:
+        reply(session, invitee, *submitted)
         return False
-    if sent.answer != shown.answer:
-        reply(session, invitee, sent.answer, contact.representative or sent.representative)
-    has_other_name = sent.answer == Reply.REPRESENTED and contact.representative != sent.representative
-    return has_other_name or invitee.participation.reply != sent.answer
+    if submitted.answer != shown.answer:
+        reply(session, invitee, submitted.answer, contact.representative or submitted.representative)
+    has_other_name = submitted.answer == Reply.REPRESENTED and contact.representative != submitted.representative
+    return has_other_name or invitee.participation.reply != submitted.answer
 
 
 def record_reply(uow: UnitOfWork, round_: Round, invitation_id: int, answer: str, representative: str = "") -> None:
@@ -84,22 +90,31 @@ def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt
     round_ = round_of(session, invitation.consultation_id)
     lock_open(session, round_)
     subject = checked_name(subject, "subject") if subject.strip() else ""
-    once, earlier = _prefix(invitee) + digest_of(f"{subject} {text}"), comments_of(session, invitee)
-    if any(one.once == once for one in earlier):
+    idempotency_key, earlier_comments = _prefix(invitee) + digest_of(f"{subject} {text}"), comments_of(session, invitee)
+    if any(opinion.once == idempotency_key for opinion in earlier_comments):
         return
-    if len(earlier) >= MAX_COMMENTS:
+    if len(earlier_comments) >= MAX_COMMENTS:
         raise TooManyComments(field="text")
-    new = NewOpinion(
-        text=text, way=Way.INVITED, channel=BEFORE, given_at=now, sector=invitation.sector, speaker=invitation.name,
-        on_what=subject, once=once,
-    )  # fmt: skip
-    enter(session, round_, [new])
+    new_opinion = NewOpinion(
+        text=text,
+        way=Way.INVITED,
+        channel=BEFORE,
+        given_at=now,
+        sector=invitation.sector,
+        speaker=invitation.name,
+        on_what=subject,
+        once=idempotency_key,
+    )
+    enter(session, round_, [new_opinion])
 
 
 def comments_of(session: Session, invitee: Invitee) -> Sequence[Opinion]:
     """Return the comments that were sent with an invitee's link."""
-    own = (Opinion.consultation_id == invitee.invitation.consultation_id, Opinion.once.startswith(_prefix(invitee)))
-    return session.scalars(select(Opinion).where(*own).order_by(Opinion.id)).all()
+    conditions = (
+        Opinion.consultation_id == invitee.invitation.consultation_id,
+        Opinion.once.startswith(_prefix(invitee)),
+    )
+    return session.scalars(select(Opinion).where(*conditions).order_by(Opinion.id)).all()
 
 
 def _prefix(invitee: Invitee) -> str:

@@ -40,8 +40,8 @@ def by_sector(session: Session, round_: Round) -> dict[str, Figures]:
             came=int(invitation.id in came),
             commented=int(name_key(invitation.name) in commented),
         )
-    at_door = [one.sector for one in walk_ins(session, round_.id)]
-    for sector in _recorded(session, round_.id, invited=False) if round_.consultation.held_on else at_door:
+    walk_in_sectors = [walk_in.sector for walk_in in walk_ins(session, round_.id)]
+    for sector in _recorded(session, round_.id, invited=False) if round_.consultation.held_on else walk_in_sectors:
         counts[sector]["walk_ins"] += 1
     if previous := previous_consultation(session, round_.consultation):
         earlier = Counter(_recorded(session, previous.id, invited=True))
@@ -58,6 +58,7 @@ def total_of(sectors: Iterable[Figures]) -> Figures:
 
 
 def _recorded(session: Session, round_id: int, *, invited: bool) -> Iterable[str]:
-    which = Attendance.invitation_id.is_not(None) if invited else Attendance.invitation_id.is_(None)
-    present = (Attendance.consultation_id == round_id, Attendance.presence != Presence.ABSENT, which)
+    """Return the sector of each invited, or each uninvited, attendee in the recorded minutes."""
+    invitation_condition = Attendance.invitation_id.is_not(None) if invited else Attendance.invitation_id.is_(None)
+    present = (Attendance.consultation_id == round_id, Attendance.presence != Presence.ABSENT, invitation_condition)
     return session.scalars(select(Attendance.sector).where(*present)).all()

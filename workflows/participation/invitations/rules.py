@@ -22,37 +22,37 @@ MAX_NAME: Final = 300
 
 
 def lock_open(session: Session, round_: Round, *, shared: bool = False) -> None:
-    """Lock a meeting against its minutes being recorded, or raise `MeetingClosed`."""
+    """Lock a meeting so that its minutes cannot be recorded concurrently, or raise `MeetingClosed`."""
     lock(session, round_, shared=shared)
     if not is_open(session, round_):
         raise MeetingClosed
 
 
 def begin_staff_work(uow: UnitOfWork, round_: Round, *, shared: bool = False) -> None:
-    """Check that the actor keeps the unit's participation records, and lock the open meeting."""
+    """Check that the actor may edit the unit's participation records, and lock the open meeting."""
     access_of(uow).require_write(round_.document.unit)
     lock_open(uow.session, round_, shared=shared)
 
 
-def checked_name(typed: str, field: str) -> str:
-    """Return a tidy name, or raise `InvalidEntry`."""
-    name = tidy(typed)
+def checked_name(raw_name: str, field: str) -> str:
+    """Return the cleaned name, or raise `InvalidEntry` if it is empty or too long."""
+    name = tidy(raw_name)
     if not 0 < len(name) <= MAX_NAME:
         raise InvalidEntry(field=field)
     return name
 
 
-def checked_choice(typed: str, choices: Iterable[str], field: str) -> str:
+def checked_choice(choice: str, choices: Iterable[str], field: str) -> str:
     """Return one of the choices, or raise `InvalidEntry`."""
-    if typed not in set(choices):
+    if choice not in set(choices):
         raise InvalidEntry(field=field)
-    return typed
+    return choice
 
 
-def uninvited_name(session: Session, round_: Round, typed: str) -> str:
-    """Return a tidy name that no invitee has, or raise `InvalidEntry` or `AlreadyInvited`."""
-    name = checked_name(typed, "name")
-    if name_key(name) in {name_key(one.name) for one in invitations_of(session, round_.consultation)}:
+def uninvited_name(session: Session, round_: Round, raw_name: str) -> str:
+    """Return the cleaned name if no invitee has it, or raise `InvalidEntry` or `AlreadyInvited`."""
+    name = checked_name(raw_name, "name")
+    if name_key(name) in {name_key(invitation.name) for invitation in invitations_of(session, round_.consultation)}:
         raise AlreadyInvited(field="name")
     return name
 

@@ -1,1 +1,1 @@
-"""The register of opinions on a draft: from their arrival to their published answers."""
+"""The register of opinions on a draft plan, from their submission to the publication of their answers."""

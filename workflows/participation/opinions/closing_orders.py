@@ -1,4 +1,4 @@
-"""The signer shortens a comment period by an order on paper, and the committee's secretary records the scan."""
+"""Records a signer's paper order to shorten a comment period. The committee's secretary enters the scan."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _TITLE: Final = "ลงนามคำสั่งย่นระยะเวล
 
 @dataclass(frozen=True)
 class RecordClosingOrder(Command):
-    """Record a signed order that moves the last day for public opinions forward."""
+    """The command that records a signed order to end the public comment period on an earlier day."""
 
     kind = "closing_order"
 
@@ -55,9 +55,16 @@ class RecordClosingOrder(Command):
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         round_, letter = get_round(uow.session, self.round_key), self.letter
         paper = recording.store(
-            uow, request, round_.document, kind=PaperKind.WET_SIGNATURE, stage="consultation", sender=request.unit,
-            reference=letter.number, dated=letter.dated, scan=letter.scan,
-        )  # fmt: skip
+            uow,
+            request,
+            round_.document,
+            kind=PaperKind.WET_SIGNATURE,
+            stage="consultation",
+            sender=request.unit,
+            reference=letter.number,
+            dated=letter.dated,
+            scan=letter.scan,
+        )
         shorten(uow, round_, self._order, paper=paper)
         tell_of_paper_order(uow.session, round_.document, paper, title=_TITLE, reason=self.reason)
 

@@ -1,4 +1,7 @@
-"""The public comment period: from the invitation until the end of the advertised day. See also `shortening`."""
+"""Opens and checks the public comment period, which lasts from the invitation to the advertised day.
+
+The module `early_closing` can shorten it.
+"""
 
 from __future__ import annotations
 
@@ -13,16 +16,21 @@ from workflows.participation.opinions.rounds import Round
 
 
 def open_window(session: Session, round_: Round, last_day: dt.date | None, *, now: dt.datetime) -> None:
-    """Let the public speak until a day, else that of the meeting, and take over what has waited for this round."""
-    held, today = round_.consultation, day_of(now)
-    closes = end_of(max(last_day or held.meeting_date or today, today))
-    held.window_opens_at = held.window_opens_at or now
-    held.window_closes_at = max(closes, held.window_closes_at or closes)  # a second invitation shortens nothing
+    """Open the comment period until `last_day`, or else until the day of the meeting.
+
+    Late opinions that were waiting for the next round are moved into this one.
+    """
+    consultation, today = round_.consultation, day_of(now)
+    closes = end_of(max(last_day or consultation.meeting_date or today, today))
+    consultation.window_opens_at = consultation.window_opens_at or now
+    consultation.window_closes_at = max(
+        closes, consultation.window_closes_at or closes
+    )  # a second invitation shortens nothing
     carry_in(session, round_)
 
 
 def open_until(round_: Round, now: dt.datetime) -> dt.datetime | None:
-    """Return when the window closes; None where it is not open."""
+    """Return when the comment period closes, or None if it is not open."""
     closes = round_.consultation.window_closes_at
     return closes if closes is not None and now < closes else None
 

@@ -32,7 +32,7 @@ LONGEST_REASON: Final = 2000
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """An order to close at the end of `last_day`. The public reads all of it."""
+    """An order to close the comment period at the end of `last_day`. All its fields are public."""
 
     last_day: dt.date
     number: str
@@ -40,7 +40,7 @@ class Order:
 
 
 def may_order(read: UnitOfWork, document: Document, actor: Actor) -> bool:
-    """Tell whether a person signs for the plan's unit in this capacity. The system never does."""
+    """Return whether the actor signs for the plan's unit in their current capacity. The system actor never does."""
     return group(signer_of(document), document.unit) in Directory().groups_of(read.session, actor, read.now)
 
 
@@ -65,33 +65,39 @@ def check_order(round_: Round, order: Order, now: dt.datetime) -> dt.datetime:
 
 
 def shorten(uow: UnitOfWork, round_: Round, order: Order, *, paper: PaperRecord | None = None) -> None:
-    """Carry out the actor's own order, or one from a confirmed paper record. Also raises as `check_order` does.
+    """Carry out the actor's own order, or an order from a confirmed paper record.
+
+    The errors of `check_order` can also be raised.
 
     Raises:
         NotAuthorized: The actor is not the signer, and has no paper record of this order.
         ConcurrentUpdate: The closing date has just changed.
     """
-    session, held = uow.session, round_.consultation
+    session, consultation = uow.session, round_.consultation
     if not (_is_record_of(paper, round_, order, uow.now) if paper else may_order(uow, round_.document, uow.actor)):
         raise NotAuthorized(act="shorten_comment_period")
     advertised, closes = check_order(round_, order, uow.now), end_of(order.last_day)
-    if held.process_instance_id is not None:  # the instance is locked before the round, as in the service tasks
-        run = str(held.process_instance_id)
-        entry = {"round": held.round, "advertised_day": day_of(advertised), **asdict(order)}
+    if consultation.process_instance_id is not None:  # the instance is locked before the round, as in the service tasks
+        instance_id = str(consultation.process_instance_id)
+        entry = {"round": consultation.round, "advertised_day": day_of(advertised), **asdict(order)}
         entry |= {"paper": audited(session, paper)} if paper else {}
-        uow.history.attest(run, SHORTENED, entry, element_id=None)
+        uow.history.attest(instance_id, SHORTENED, entry, element_id=None)
         with uow.as_system():
-            uow.jobs.move_timers(run, due_at=advertised, to=closes)
+            uow.jobs.move_timers(instance_id, due_at=advertised, to=closes)
     lock(session, round_)
-    if held.window_closes_at != advertised:
+    if consultation.window_closes_at != advertised:
         raise ConcurrentUpdate
-    held.window_closes_at, held.shortened_at = closes, uow.now
-    row = Shortening(
-        consultation_id=held.id, advertised_day=day_of(advertised), last_day=order.last_day,
-        order_number=tidy(order.number), order_date=paper.dated if paper else day_of(uow.now),
-        reason=tidy(order.reason), paper_id=paper.id if paper else None,
-    )  # fmt: skip
-    session.add(row)
+    consultation.window_closes_at, consultation.shortened_at = closes, uow.now
+    shortening = Shortening(
+        consultation_id=consultation.id,
+        advertised_day=day_of(advertised),
+        last_day=order.last_day,
+        order_number=tidy(order.number),
+        order_date=paper.dated if paper else day_of(uow.now),
+        reason=tidy(order.reason),
+        paper_id=paper.id if paper else None,
+    )
+    session.add(shortening)
     session.flush()
 
 
@@ -104,16 +110,23 @@ def shortenings_of(session: Session, round_: Round) -> list[Shortening]:
 
 def restore_advertised_date(session: Session, round_: Round, now: dt.datetime) -> None:
     """Reopen a period that an earlier release closed without an order, if its advertised date is still ahead."""
-    held = round_.consultation
-    for row in shortenings_of(session, round_)[-1:]:
-        if row.order_number is None and open_until(round_, now) is None and now < end_of(row.advertised_day):
-            held.window_closes_at, held.shortened_at = end_of(row.advertised_day), None
-            session.delete(row)
-    if held.window_closes_at is not None and day_of(held.window_closes_at) == day_of(now):
-        held.window_closes_at = end_of(day_of(now))  # closing during the last day itself left no `Shortening`
+    consultation = round_.consultation
+    for shortening in shortenings_of(session, round_)[-1:]:
+        if (
+            shortening.order_number is None
+            and open_until(round_, now) is None
+            and now < end_of(shortening.advertised_day)
+        ):
+            consultation.window_closes_at, consultation.shortened_at = end_of(shortening.advertised_day), None
+            session.delete(shortening)
+    if consultation.window_closes_at is not None and day_of(consultation.window_closes_at) == day_of(now):
+        consultation.window_closes_at = end_of(day_of(now))  # closing during the last day itself left no `Shortening`
 
 
 def _is_record_of(paper: PaperRecord, round_: Round, order: Order, now: dt.datetime) -> bool:
-    """Only an approval command stores a wet signature, and a record of an earlier transaction is used up."""
+    """Return whether a paper record is the wet signature of this order.
+
+    Only an approval command stores a wet signature. A record from an earlier transaction cannot be used again.
+    """
     expected = (PaperKind.WET_SIGNATURE, round_.document.id, tidy(order.number), now)
     return (paper.kind, paper.document_id, paper.reference, paper.entered_at) == expected

@@ -1,4 +1,4 @@
-"""What the register of opinions refuses, and why."""
+"""The errors with which the opinion register rejects a command."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a unit tells the public of its forum, beside the day and place of the invitation."""
+"""Stores the public notes about a consultation forum, which supplement the invitation's date and place."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ LONGEST: Final = 500
 
 
 def notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
-    """Return what is said, by field, and how often it was saved."""
+    """Return the non-empty notes by field, and their revision number."""
     row = session.get(ForumNotes, round_.id)
     return ({name: text for name in FIELDS if (text := getattr(row, name))}, row.revision) if row else ({}, 0)
 
 
-def save_notes(uow: UnitOfWork, round_: Round, said: Mapping[str, str], *, revision: int | None) -> None:
-    """Replace the notes of a round; raises also what `begin_work` raises.
+def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str], *, revision: int | None) -> None:
+    """Replace the notes of a round. The errors of `begin_work` can also be raised.
 
     Raises:
-        StateConflict: A colleague has saved others since that revision was read.
+        StateConflict: A colleague has saved different notes since `revision` was read.
     """
     begin_work(uow, round_)
-    had, present = notes_of(uow.session, round_)
-    if had == {name: text for name, text in said.items() if text}:
+    stored_notes, current = notes_of(uow.session, round_)
+    if stored_notes == {name: text for name, text in notes.items() if text}:
         return
-    if revision not in {None, present}:
-        raise StateConflict(f"Expected revision {revision} of the notes, but found {present}; read them again.")
-    texts = {name: said.get(name, "") for name in FIELDS}
-    uow.session.merge(ForumNotes(consultation_id=round_.id, revision=present + 1, saved_by=uow.actor.id, **texts))
+    if revision not in {None, current}:
+        raise StateConflict(f"Expected revision {revision} of the notes, but found {current}; read them again.")
+    texts = {name: notes.get(name, "") for name in FIELDS}
+    uow.session.merge(ForumNotes(consultation_id=round_.id, revision=current + 1, saved_by=uow.actor.id, **texts))

@@ -1,4 +1,4 @@
-"""Reading a register a page at a time: opinions by filters, groups with their sizes, the same words as one line."""
+"""Queries that filter, count and paginate a round's opinions, topics and distinct texts."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from workflows.plans.models import IS_COUNTED, IS_IN, Opinion, OpinionGroup
 from workflows.plans.states import OpinionState
 
 NONE: Final = "-"
-"""In a filter: those that have none."""
+"""The filter value that selects opinions in which the field is empty."""
 WAITS: Final = OpinionGroup.disposition.is_(None) & exists().where(
     Opinion.group_id == OpinionGroup.id, IS_IN
 ).correlate(OpinionGroup)
-"""Of groups: it has opinions, and no answer."""
+"""The condition that a group has opinions but no answer."""
 SUBJECT: Final = func.coalesce(Opinion.about, Opinion.on_what)
-"""What an opinion is about: the uid of an object, else what was typed."""
+"""An opinion's subject: the UID of a content object, or else the typed text."""
 _THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 _SARA_AM: Final = re.compile("([\u0e48-\u0e4b]?)\u0e33")
 _ID: Final = re.compile(r"\d{1,18}")
@@ -33,7 +33,10 @@ _ID: Final = re.compile(r"\d{1,18}")
 
 @dataclass(frozen=True, slots=True)
 class Sought:
-    """The filters of a list as an address has them; an empty one lets all through, an unknown value none."""
+    """The filters of an opinion list, as given in the URL.
+
+    An empty filter matches every opinion, and an unknown value matches none.
+    """
 
     state: str = OpinionState.IN.value
     way: str = ""
@@ -41,29 +44,35 @@ class Sought:
     about: str = ""
     group: str = ""
     disposition: str = ""
-    same: str = ""  # a digest
+    same: str = ""  # the digest of a text
     only: str = ""  # the ID of one opinion
     q: str = ""
 
     def conditions(self, session: Session, round_: Round) -> list[ColumnElement[bool]]:
-        """Return what an opinion must meet, the state first. Text that is masked for the reader never matches."""
-        which = list(self._on_stored_text())
+        """Return the SQL conditions, with the state first. Text that is masked for the reader never matches."""
+        conditions = list(self._on_stored_text())
         if round_.profile is not None and (self.q or self.same or self.about):
-            wanted = select(Opinion.id, Opinion.text, Opinion.on_what).filter_by(consultation_id=round_.id)
-            found = session.execute(wanted.where(*which).execution_options(yield_per=1_000))
-            hidden = [one for one, text, on_what in found if not self._matches_visible(round_.profile, text, on_what)]
-            which.append(Opinion.id.not_in(bindparam(None, hidden, expanding=True, literal_execute=True)))
-        return [Opinion.state == self.state, *which]
+            query = select(Opinion.id, Opinion.text, Opinion.on_what).filter_by(consultation_id=round_.id)
+            rows = session.execute(query.where(*conditions).execution_options(yield_per=1_000))
+            hidden = [
+                opinion_id
+                for opinion_id, text, on_what in rows
+                if not self._matches_visible(round_.profile, text, on_what)
+            ]
+            conditions.append(Opinion.id.not_in(bindparam(None, hidden, expanding=True, literal_execute=True)))
+        return [Opinion.state == self.state, *conditions]
 
     def _matches_visible(self, profile: Profile, text: str, on_what: str) -> bool:
-        """Tell whether a match still holds without the masked pieces."""
-        shown, subject = (" ".join(piece for piece, kind in profile.pieces(one) if not kind) for one in (text, on_what))
-        if (shown, subject) == (text, on_what):
+        """Return whether an opinion still matches when its masked parts are ignored."""
+        visible_text, subject = (
+            " ".join(piece for piece, kind in profile.pieces(full_text) if not kind) for full_text in (text, on_what)
+        )
+        if (visible_text, subject) == (text, on_what):
             return True
-        if (self.same and shown != text) or (self.about == on_what != subject):
+        if (self.same and visible_text != text) or (self.about == on_what != subject):
             return False
-        visible = f"{shown} {subject}".lower()
-        return all(any(one.lower() in visible for one in _spellings(word)) for word in self.q.split())
+        visible = f"{visible_text} {subject}".lower()
+        return all(any(spelling.lower() in visible for spelling in _spellings(word)) for word in self.q.split())
 
     def _on_stored_text(self) -> Iterator[ColumnElement[bool]]:
         for column, value in (
@@ -78,16 +87,18 @@ class Sought:
         if self.only:
             yield Opinion.id == (as_id(self.only) or 0)
         if self.group:
-            known = as_id(self.group)
-            yield Opinion.group_id == known if known or self.group == NONE else false()
-        said = Opinion.text + " " + Opinion.on_what
+            group_id = as_id(self.group)
+            yield Opinion.group_id == group_id if group_id or self.group == NONE else false()
+        searched_text = Opinion.text + " " + Opinion.on_what
         for word in set(self.q.split()):
-            holds = said.contains if word.lower() == word.upper() else said.icontains  # Thai has no case to fold
-            yield or_(*(holds(one, autoescape=True) for one in _spellings(word)))
+            contains = (
+                searched_text.contains if word.lower() == word.upper() else searched_text.icontains
+            )  # Thai has no case to fold
+            yield or_(*(contains(spelling, autoescape=True) for spelling in _spellings(word)))
 
 
 class Topic(NamedTuple):
-    """A group in a list."""
+    """A group as it appears in a list of topics."""
 
     id: int
     topic: str
@@ -97,7 +108,7 @@ class Topic(NamedTuple):
 
 
 class Counted(NamedTuple):
-    """How many opinions there are, in how many wordings, from how many areas; and the id of the newest."""
+    """The numbers of opinions, distinct texts and areas in a group, and the ID of its newest opinion."""
 
     opinions: int
     wordings: int
@@ -106,103 +117,124 @@ class Counted(NamedTuple):
 
 
 def as_id(text: str) -> int | None:
-    """Return the number of a row that a text is."""
+    """Parse a text as a row ID, or return None."""
     return int(text) if _ID.fullmatch(text) else None
 
 
-def count(session: Session, round_: Round, *which: ColumnElement[bool]) -> tuple[int, int]:
+def count(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> tuple[int, int]:
     """Return how many opinions match, and the id of the newest."""
-    wanted = select(func.count(), func.coalesce(func.max(Opinion.id), 0))
-    found, newest = session.execute(wanted.where(Opinion.consultation_id == round_.id, *which)).one()
-    return found, newest
+    query = select(func.count(), func.coalesce(func.max(Opinion.id), 0))
+    total, newest = session.execute(query.where(Opinion.consultation_id == round_.id, *conditions)).one()
+    return total, newest
 
 
-def count_each(session: Session, round_: Round, named: Mapping[str, ColumnElement[bool]]) -> dict[str, int]:
+def count_each(session: Session, round_: Round, conditions: Mapping[str, ColumnElement[bool]]) -> dict[str, int]:
     """Return how many opinions meet each of some conditions, in one statement."""
-    wanted = select(*(func.count().filter(one) for one in named.values())).where(Opinion.consultation_id == round_.id)
-    return dict(zip(named, map(int, session.execute(wanted).one()), strict=True))
+    query = select(*(func.count().filter(condition) for condition in conditions.values())).where(
+        Opinion.consultation_id == round_.id
+    )
+    return dict(zip(conditions, map(int, session.execute(query).one()), strict=True))
 
 
 def opinions(
-    session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int
+    session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, str | None]]:
-    """Return a page of opinions as they came, each with its topic."""
-    wanted = select(Opinion, OpinionGroup.topic).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
-    wanted = wanted.where(Opinion.consultation_id == round_.id, *which).order_by(Opinion.id)
-    found = session.execute(wanted.offset(skip).limit(limit))
-    return [(masked_row(round_, one), topic and round_.mask(topic)) for one, topic in found]
+    """Return a page of opinions in order of entry, each with its topic."""
+    query = select(Opinion, OpinionGroup.topic).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
+    query = query.where(Opinion.consultation_id == round_.id, *conditions).order_by(Opinion.id)
+    rows = session.execute(query.offset(skip).limit(limit))
+    return [(masked_row(round_, opinion), topic and round_.mask(topic)) for opinion, topic in rows]
 
 
 def subjects(session: Session, round_: Round, state: str, *, limit: int) -> list[tuple[str, str, int]]:
-    """Return what most opinions are about: the value of the filter, its name, and how many."""
-    wanted = select(SUBJECT, func.min(Opinion.on_what), func.count()).group_by(SUBJECT)
-    wanted = wanted.where(Opinion.consultation_id == round_.id, Opinion.state == state, SUBJECT != "")
-    found = session.execute(wanted.order_by(func.count().desc(), SUBJECT).limit(limit))
-    return [(str(value), name, many) for value, name, many in found if round_.mask(name) == name]
+    """Return the most common subjects, each with its filter value, its name and its number of opinions."""
+    query = select(SUBJECT, func.min(Opinion.on_what), func.count()).group_by(SUBJECT)
+    query = query.where(Opinion.consultation_id == round_.id, Opinion.state == state, SUBJECT != "")
+    rows = session.execute(query.order_by(func.count().desc(), SUBJECT).limit(limit))
+    return [(str(value), name, total) for value, name, total in rows if round_.mask(name) == name]
 
 
-def count_topics(session: Session, round_: Round, *which: ColumnElement[bool]) -> int:
+def count_topics(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> int:
     """Return how many groups match."""
-    wanted = select(func.count(OpinionGroup.id)).where(OpinionGroup.consultation_id == round_.id, *which)
-    return session.scalars(wanted).one()
+    query = select(func.count(OpinionGroup.id)).where(OpinionGroup.consultation_id == round_.id, *conditions)
+    return session.scalars(query).one()
 
 
-def topics(session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int) -> list[Topic]:
-    """Return a page of groups: first those that wait for the drafters, then for offices; the largest first."""
+def topics(session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int) -> list[Topic]:
+    """Return a page of groups.
+
+    Unanswered groups come first, and the drafters' groups precede those assigned to offices. Larger groups come first
+    within each of these.
+    """
     size = select(func.count()).where(Opinion.group_id == OpinionGroup.id, IS_IN).scalar_subquery().label("size")
-    wanted = select(OpinionGroup.id, OpinionGroup.topic, OpinionGroup.disposition, OpinionGroup.owner, size)
-    wanted = wanted.where(OpinionGroup.consultation_id == round_.id, *which)
-    wanted = wanted.order_by(WAITS.desc(), OpinionGroup.owner != "", size.desc(), OpinionGroup.id)
-    found = (Topic(*row) for row in session.execute(wanted.offset(skip).limit(limit)))
-    return [one._replace(topic=round_.mask(one.topic)) for one in found]
+    query = select(OpinionGroup.id, OpinionGroup.topic, OpinionGroup.disposition, OpinionGroup.owner, size)
+    query = query.where(OpinionGroup.consultation_id == round_.id, *conditions)
+    query = query.order_by(WAITS.desc(), OpinionGroup.owner != "", size.desc(), OpinionGroup.id)
+    unmasked = (Topic(*row) for row in session.execute(query.offset(skip).limit(limit)))
+    return [topic._replace(topic=round_.mask(topic.topic)) for topic in unmasked]
 
 
 def count_members(session: Session, group_id: int) -> Counted:
     """Count the opinions of a group."""
     areas = func.count(Opinion.area.distinct()).filter(Opinion.area != "")
-    wanted = select(func.count(), func.count(Opinion.digest.distinct()), areas, func.coalesce(func.max(Opinion.id), 0))
-    return Counted(*session.execute(wanted.where(Opinion.group_id == group_id, IS_IN)).one())
+    query = select(func.count(), func.count(Opinion.digest.distinct()), areas, func.coalesce(func.max(Opinion.id), 0))
+    return Counted(*session.execute(query.where(Opinion.group_id == group_id, IS_IN)).one())
 
 
 def wordings(
     session: Session, round_: Round, group_id: int, *, after: int = 0, skip: int, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return the first opinion of each wording in a group with how often it was sent; those `after` an id first."""
-    same = select(func.min(Opinion.id).label("first"), func.count().label("times"))
-    lines = same.where(Opinion.group_id == group_id, IS_IN).group_by(Opinion.digest).subquery()
-    wanted = select(Opinion, lines.c.times).join(lines, lines.c.first == Opinion.id)
-    wanted = wanted.order_by(Opinion.id <= after, lines.c.times.desc(), Opinion.id)
-    return [(masked_row(round_, one), times) for one, times in session.execute(wanted.offset(skip).limit(limit))]
+    """Return the first opinion with each distinct text in a group, and how often the text was sent.
+
+    Opinions with an ID greater than `after` come first.
+    """
+    counts = select(func.min(Opinion.id).label("first"), func.count().label("times"))
+    distinct_texts = counts.where(Opinion.group_id == group_id, IS_IN).group_by(Opinion.digest).subquery()
+    query = select(Opinion, distinct_texts.c.times).join(distinct_texts, distinct_texts.c.first == Opinion.id)
+    query = query.order_by(Opinion.id <= after, distinct_texts.c.times.desc(), Opinion.id)
+    return [(masked_row(round_, opinion), times) for opinion, times in session.execute(query.offset(skip).limit(limit))]
 
 
 def firsts(
-    session: Session, round_: Round, *which: ColumnElement[bool], by: Sequence[Any] = (), skip: int, limit: int
+    session: Session, round_: Round, *conditions: ColumnElement[bool], by: Sequence[Any] = (), skip: int, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return the first opinion of each wording with how often it was sent, the oldest first; `by` parts wordings."""
-    same = select(func.min(Opinion.id).label("first"), func.count().label("times"))
-    same = same.where(Opinion.consultation_id == round_.id, *which).group_by(Opinion.digest, *by)
-    lines = same.order_by("first").offset(skip).limit(limit).subquery()
-    wanted = select(Opinion, lines.c.times).join(lines, lines.c.first == Opinion.id).order_by(Opinion.id)
-    return [(one, times) for one, times in session.execute(wanted)]
+    """Return the first opinion with each distinct text, and how often the text was sent, oldest first.
+
+    `by` names additional columns that distinguish texts.
+    """
+    counts = select(func.min(Opinion.id).label("first"), func.count().label("times"))
+    counts = counts.where(Opinion.consultation_id == round_.id, *conditions).group_by(Opinion.digest, *by)
+    distinct_texts = counts.order_by("first").offset(skip).limit(limit).subquery()
+    query = (
+        select(Opinion, distinct_texts.c.times)
+        .join(distinct_texts, distinct_texts.c.first == Opinion.id)
+        .order_by(Opinion.id)
+    )
+    return [(opinion, times) for opinion, times in session.execute(query)]
 
 
-def acts(session: Session, round_: Round, *which: ColumnElement[bool], limit: int) -> Sequence[OpinionAct]:
-    """Return what was last done in a register, the newest first."""
-    wanted = select(OpinionAct).filter_by(consultation_id=round_.id).where(*which)
-    return [masked_row(round_, one) for one in session.scalars(wanted.order_by(OpinionAct.id.desc()).limit(limit))]
+def acts(session: Session, round_: Round, *conditions: ColumnElement[bool], limit: int) -> Sequence[OpinionAct]:
+    """Return the latest history entries of a round's register, newest first."""
+    query = select(OpinionAct).filter_by(consultation_id=round_.id).where(*conditions)
+    return [masked_row(round_, action) for action in session.scalars(query.order_by(OpinionAct.id.desc()).limit(limit))]
 
 
 def progress(session: Session, rounds: Collection[int], owners: Collection[str] = ()) -> dict[int, tuple[int, int]]:
-    """Return by round the answered opinions and the total, held ones included; with `owners`, of their groups."""
-    wanted = select(Opinion.consultation_id, func.count(Opinion.disposition), func.count())
+    """Return the number of answered opinions and the total, including held opinions, by round.
+
+    With `owners`, only the groups that are assigned to these positions count.
+    """
+    query = select(Opinion.consultation_id, func.count(Opinion.disposition), func.count())
     if owners:
-        wanted = wanted.where(Opinion.group_id.in_(select(OpinionGroup.id).where(OpinionGroup.owner.in_(owners))))
-    wanted = wanted.where(Opinion.consultation_id.in_(rounds), IS_COUNTED).group_by(Opinion.consultation_id)
-    return dict.fromkeys(rounds, (0, 0)) | {one: (done, of) for one, done, of in session.execute(wanted)}
+        query = query.where(Opinion.group_id.in_(select(OpinionGroup.id).where(OpinionGroup.owner.in_(owners))))
+    query = query.where(Opinion.consultation_id.in_(rounds), IS_COUNTED).group_by(Opinion.consultation_id)
+    return dict.fromkeys(rounds, (0, 0)) | {
+        round_id: (answered, total) for round_id, answered, total in session.execute(query)
+    }
 
 
 def _spellings(word: str) -> set[str]:
-    """Texts are stored as they were written: with either digits, and ำ as one sign or two."""
+    """Return the spellings in which a word may be stored: with either digits, and ำ as one character or two."""
     plain = canonical(word)
-    typed = (plain, _SARA_AM.sub("\\1\u0e4d\u0e32", plain), _SARA_AM.sub("\u0e4d\\1\u0e32", plain))
-    return {word, *typed, *(one.translate(_THAI_DIGITS) for one in typed)}
+    variants = (plain, _SARA_AM.sub("\\1\u0e4d\u0e32", plain), _SARA_AM.sub("\u0e4d\\1\u0e32", plain))
+    return {word, *variants, *(variant.translate(_THAI_DIGITS) for variant in variants)}

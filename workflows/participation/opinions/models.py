@@ -1,4 +1,4 @@
-"""The tables beside the register (opinion_*); opinions, their groups and their effects are with the plans."""
+"""The supporting tables of the opinion register. Opinions, groups and effects are in the plans' models."""
 
 from __future__ import annotations
 
@@ -10,46 +10,47 @@ from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 
 
 class Receipt(Base):
-    """By which a sender finds an opinion again; only the sender has its code."""
+    """A receipt with which a sender finds their opinion again. Only the sender has its code."""
 
     __tablename__ = "opinion_receipt"
 
     id: Mapped[Key]
-    opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id"), index=True)  # whether it has one
+    opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id"), index=True)  # for look-up by opinion
     code_hash: Mapped[Txt] = mapped_column(index=True, unique=True)
-    # That let it in, until the day ends; a flood finds its beginning by it.
+    # The counter that admitted the opinion, until the day ends. It identifies the first opinions of a flood.
     counter: Mapped[Txt | None] = mapped_column(ForeignKey("opinion_counter.label", ondelete="SET NULL"), index=True)
 
 
 class Counter(Base):
-    """How many opinions have come today from one sender or network, or with the same words."""
+    """The number of opinions received today from one sender or network, or with the same text."""
 
     __tablename__ = "opinion_counter"
 
-    label: Mapped[Txt] = mapped_column(primary_key=True)  # drawn by lot, so that it may outlast the key
+    label: Mapped[Txt] = mapped_column(primary_key=True)  # random, so it can be kept after the key is deleted
     key: Mapped[Txt] = mapped_column(index=True, unique=True)
     sent: Mapped[int]
-    ends_at: Mapped[Moment] = mapped_column(index=True)  # the worker removes it then
+    ends_at: Mapped[Moment] = mapped_column(index=True)  # when the worker deletes the counter
 
 
 class Contact(Base):
-    """Where the sender of an opinion wants to hear of its answer."""
+    """The email address at which the sender of an opinion wants to be notified of its answer."""
 
     __tablename__ = "opinion_contact"
 
     opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id", ondelete="CASCADE"), primary_key=True)
-    sealed: Mapped[Txt]  # the address, and the code of the receipt
-    mailbox: Mapped[Txt] = mapped_column(index=True)  # a keyed mark: one letter for all opinions of a mailbox
+    sealed: Mapped[Txt]  # the address and the receipt's code, encrypted
+    mailbox: Mapped[Txt] = mapped_column(index=True)  # a keyed hash, so that each mailbox gets one email
     attempts: Mapped[int]
     given_at: Mapped[Moment]
-    next_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker looks for those that are untold
-    told_at: Mapped[Moment | None]  # or refused for good
-    follows_plan: Mapped[bool] = mapped_column(server_default=false())  # Its sender was told that it may be kept.
+    next_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker looks for due emails
+    told_at: Mapped[Moment | None]  # when the email was sent or permanently refused
+    # The sender knows it may be kept longer.
+    follows_plan: Mapped[bool] = mapped_column(server_default=false())
     changed_at: Mapped[Moment | None]  # When an effect of its opinion was last lost or restored.
 
 
 class LossReason(Base):
-    """Why an edition does not keep a published effect."""
+    """The reason why an edition no longer contains a published effect."""
 
     __tablename__ = "opinion_loss_reason"
 
@@ -60,15 +61,15 @@ class LossReason(Base):
 
 
 class OpinionAct(Base):
-    """One thing that somebody did in a register."""
+    """An entry in the history of a round's register, which records one action."""
 
     __tablename__ = "opinion_act"
 
     id: Mapped[Key]
     consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # its history
-    group_id: Mapped[int | None] = mapped_column(BIG)  # which may be gone since
+    group_id: Mapped[int | None] = mapped_column(BIG)  # the group may have been deleted since
     act: Mapped[Txt]
-    count: Mapped[int]  # of opinions
+    count: Mapped[int]  # the number of opinions affected
     text: Mapped[Txt]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -76,18 +77,18 @@ class OpinionAct(Base):
 
 
 class OpinionAssignment(Base):
-    """The run of the one task by which an office answers its groups of a round."""
+    """The link to the process instance in which an office answers its groups of a round."""
 
     __tablename__ = "opinion_assignment"
 
     consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), primary_key=True)
     position: Mapped[Txt] = mapped_column(primary_key=True)
-    run: Mapped[Txt] = mapped_column(index=True)  # asked when that task ends
-    stopped_at: Mapped[Moment | None]  # when the run of the round was
+    run: Mapped[Txt] = mapped_column(index=True)  # the instance's ID, looked up when its task ends
+    stopped_at: Mapped[Moment | None]  # when the round's process instance was stopped
 
 
 class ForumNotes(Base):
-    """What a unit has written for the public about the forum of a round."""
+    """A unit's public notes about the forum of a round."""
 
     __tablename__ = "opinion_forum"
 
@@ -97,13 +98,16 @@ class ForumNotes(Base):
     for_whom: Mapped[Txt]
     joining: Mapped[Txt]
     assistance: Mapped[Txt]  # interpreters, ramps
-    other_ways: Mapped[Txt]  # of giving an opinion
+    other_ways: Mapped[Txt]  # other ways of giving an opinion
     revision: Mapped[int]
     saved_by: Mapped[Txt]
 
 
 class Shortening(Base):
-    """A comment period ends before its advertised date. Only rows from earlier releases have no order."""
+    """A record that a comment period ends before its advertised date.
+
+    Only rows from earlier releases have no order.
+    """
 
     __tablename__ = "opinion_shortening"
 
@@ -118,7 +122,7 @@ class Shortening(Base):
 
 
 class ReasonTemplate(Base):
-    """Words with which a unit often begins a reason."""
+    """A phrase with which a unit often begins a reason."""
 
     __tablename__ = "opinion_reason_template"
 

@@ -1,4 +1,4 @@
-"""What anybody may read: public pages ask here, and get only sealed editions, opened rounds and released texts."""
+"""The queries of the public site. They return only sealed editions, public rounds and released texts."""
 
 from __future__ import annotations
 
@@ -39,10 +39,10 @@ from workflows.plans.tracking.skipped_reviews import finished_with_skips
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST_LISTED: Final = 100  # years of a unit, rounds of a plan
+_MOST_LISTED: Final = 100  # applies to a unit's plans and to a plan's rounds
 _RELEASED: Final = IS_IN & (Opinion.public_text != "")
 _LEADS_IN: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
-"""Of what was typed as the place of a meeting: it may hold the way into its online room."""
+"""Matches a link or password for an online meeting in the text that was entered as the venue."""
 
 
 class EarlyClosing(NamedTuple):
@@ -58,7 +58,7 @@ class EarlyClosing(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class PublicRound(Round):
-    """A round with what its public pages are headed and addressed by."""
+    """A round with the details that its public pages need for their headings and URLs."""
 
     unit: Unit
     is_open: bool  # the public may send opinions now
@@ -66,13 +66,16 @@ class PublicRound(Round):
 
     @property
     def at(self) -> dict[str, Any]:
-        """What its addresses are made of."""
+        """The URL parameters of the round's public pages."""
         cycle = self.document.plan_key.rpartition("/")[0]
         return {"unit": self.unit.code, "cycle": cycle, "number": self.consultation.round}
 
 
 class Skip(NamedTuple):
-    """A step of consultation that was left out; never who did so, and why only of a round that was opened to all."""
+    """A consultation step that was skipped.
+
+    It never names who skipped it, and has a reason only if the round is public.
+    """
 
     name: str
     reason: str
@@ -86,17 +89,17 @@ class PublicPlan:
     """A plan that has begun, with its public rounds, the newest first."""
 
     document: Document
-    at: Mapping[str, str]  # what its addresses are made of
+    at: Mapping[str, str]  # the URL parameters of the plan's public pages
     stations: Sequence[Station]
     rounds: Sequence[PublicRound]
     skips: Sequence[Skip]
-    approved: int | None  # the number of that edition
-    has_skipped_review: bool = False  # then that edition is final, but is not called approved
+    approved: int | None  # the number of the approved edition
+    has_skipped_review: bool = False  # if true, that edition is called final instead of approved
 
     @property
     def open_round(self) -> PublicRound | None:
         """The newest round that takes opinions now."""
-        return next((one for one in self.rounds if one.is_open), None)
+        return next((round_ for round_ in self.rounds if round_.is_open), None)
 
     @property
     def current_round(self) -> PublicRound | None:
@@ -105,12 +108,12 @@ class PublicPlan:
 
     @property
     def stage(self) -> Stage | None:
-        """Where it stands; None once it has ended."""
-        return next((one.stage for one in self.stations if one.is_now), None)
+        """The plan's current stage, or None after it has ended."""
+        return next((progress.stage for progress in self.stations if progress.is_now), None)
 
 
 class Forum(NamedTuple):
-    """The meeting of a round, without what its invitation says to the invited alone."""
+    """The public details of a round's meeting, without the details that are meant only for invitees."""
 
     day: dt.date
     time: dt.time | None
@@ -121,7 +124,7 @@ class Forum(NamedTuple):
 
 
 class Released(NamedTuple):
-    """An opinion as a person has released it."""
+    """An opinion with the text that a moderator has released."""
 
     text: str
     about: str | None
@@ -129,9 +132,9 @@ class Released(NamedTuple):
 
 
 def public_units(session: Session) -> Sequence[Unit]:
-    """Return all provinces and clusters, as a Thai dictionary sorts them."""
-    found = session.scalars(select(Unit).where(Unit.kind.in_(Level), Unit.closed_at.is_(None)))
-    return sorted(found, key=lambda one: one.name_order)
+    """Return all provinces and clusters in Thai alphabetical order."""
+    units = session.scalars(select(Unit).where(Unit.kind.in_(Level), Unit.closed_at.is_(None)))
+    return sorted(units, key=lambda unit: unit.name_order)
 
 
 def units_beside(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
@@ -144,23 +147,25 @@ def units_beside(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit
 
 def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime | None]:
     """Return the units that take opinions now, and until when."""
-    return {one.document.unit: one.consultation.window_closes_at for one in _open_rounds(session, now)}
+    return {round_.document.unit: round_.consultation.window_closes_at for round_ in _open_rounds(session, now)}
 
 
 def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
     """Return the development plans of a unit that have begun, by the codes of their cycles, the newest first."""
-    wanted = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
+    query = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
     hidden = (DocumentState.PLANNED, DocumentState.SUPERSEDED)
-    wanted = wanted.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
-    found = session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
-    return {row[0]: row[1] for row in found}
+    query = query.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
+    rows = session.execute(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
+    return {row[0]: row[1] for row in rows}
 
 
 def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.datetime) -> PublicPlan | None:
-    """Return the plan of a cycle; without one that which takes opinions, else the newest, else None.
+    """Return a unit's plan in a cycle, or None if the unit has no plans.
+
+    Without `cycle`, return the plan that is open for opinions, or else the newest.
 
     Raises:
-        PlanNotFound: The unit has begun none in the cycle that is named, or is external and has none at all.
+        PlanNotFound: The unit has no plan in the named cycle, or is external and has no plans at all.
     """
     plans = plans_of(session, unit)
     if cycle and cycle not in plans:
@@ -170,15 +175,19 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
             raise PlanNotFound(f"Expected a unit that plans here, but {unit.code} is external.", plan=unit.code)
         return None
     if not cycle:
-        heard = {one.document.id for one in _open_rounds(session, now, Document.unit == unit.code)}
-        cycle = max(plans, key=lambda code: plans[code].id in heard)
+        open_plan_ids = {round_.document.id for round_ in _open_rounds(session, now, Document.unit == unit.code)}
+        cycle = max(plans, key=lambda code: plans[code].id in open_plan_ids)
     document = plans[cycle]
     rounds = _rounds_of(session, document)
     return PublicPlan(
         document,
         {"unit": unit.code, "cycle": cycle},
         stations_of(session, document, rounds[0] if rounds else None, now=now),
-        [as_public(session, Round(one, document), now=now) for one in rounds if _is_public(one)],
+        [
+            as_public(session, Round(consultation, document), now=now)
+            for consultation in rounds
+            if _is_public(consultation)
+        ],
         skips_of(session, document),
         approved_edition(session, document),
         has_skipped_review=bool(finished_with_skips(session, [document])),
@@ -186,7 +195,7 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
 
 
 def approved_edition(session: Session, document: Document) -> int | None:
-    """Return the number of the edition that was approved; None until then."""
+    """Return the number of the approved edition, or None if the plan is not approved."""
     if document.state not in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
         return None
     # A unit can go back to an older edition, so the last decision counts. A registered plan may have none.
@@ -198,15 +207,21 @@ def approved_edition(session: Session, document: Document) -> int | None:
 
 
 def skips_of(session: Session, document: Document) -> list[Skip]:
-    """Return what the law asks of a consultation, and a plan has gone on without."""
-    left_out = [one for one in left_out_under(session, [document.plan_key]) if one.legal_basis]
-    rounds = {one.process_instance_id: one for one in _rounds_of(session, document)} if left_out else {}
+    """Return the legally required consultation steps that a plan has skipped."""
+    skipped_steps = [step for step in left_out_under(session, [document.plan_key]) if step.legal_basis]
+    rounds = (
+        {consultation.process_instance_id: consultation for consultation in _rounds_of(session, document)}
+        if skipped_steps
+        else {}
+    )
     skips = []
-    for one in left_out:
-        held = rounds.get(one.run)
-        if held or one.element_id == CONSULTING:
-            reason = one.reason if held and _is_public(held) else ""
-            skips.append(Skip(one.name, reason, one.legal_basis, one.at, held.round if held else None))
+    for step in skipped_steps:
+        consultation = rounds.get(step.run)
+        if consultation or step.element_id == CONSULTING:
+            reason = step.reason if consultation and _is_public(consultation) else ""
+            skips.append(
+                Skip(step.name, reason, step.legal_basis, step.at, consultation.round if consultation else None)
+            )
     return skips
 
 
@@ -214,7 +229,7 @@ def public_unit(session: Session, code: str) -> Unit:
     """Return a province or cluster, however its code is capitalised.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: No province or cluster has this code.
     """
     unit = session.get(Unit, code.upper()) if code.isprintable() else None
     if unit is None or unit.kind not in set(Level):
@@ -223,21 +238,21 @@ def public_unit(session: Session, code: str) -> Unit:
 
 
 def public_round(session: Session, unit: str, cycle: str, number: int, *, now: dt.datetime) -> PublicRound:
-    """Return a round whose window has opened, or whose answers were published.
+    """Return a round whose comment period has opened, or whose answers were published.
 
     Raises:
-        PlanNotFound: There is none, or it is not public.
+        PlanNotFound: The round does not exist or is not public.
     """
-    whose = public_unit(session, unit)
-    key = f"{cycle}/{whose.code}/{number}"
-    found = get_round(session, key) if key.isprintable() else None
-    if found is None or not _is_public(found.consultation):
+    owner = public_unit(session, unit)
+    key = f"{cycle}/{owner.code}/{number}"
+    round_ = get_round(session, key) if key.isprintable() else None
+    if round_ is None or not _is_public(round_.consultation):
         raise PlanNotFound(f"Expected a public round {key!r}, but there is none.", plan=key)
-    return as_public(session, found, now=now)
+    return as_public(session, round_, now=now)
 
 
 def as_public(session: Session, round_: Round, *, now: dt.datetime) -> PublicRound:
-    """Return a round as public pages name it, for whoever may know of it."""
+    """Add the details that public pages need to a round. The caller checks that the reader may see the round."""
     unit, closings = session.get_one(Unit, round_.document.unit), early_closings(session, round_)
     return PublicRound(round_.consultation, round_.document, unit, _is_open(round_, now), closings)
 
@@ -246,19 +261,19 @@ def early_closings(session: Session, round_: Round) -> list[EarlyClosing]:
     """Return each shortening of a round's comment period, with personal data in its reason masked."""
     return [
         EarlyClosing(
-            one.advertised_day,
-            one.last_day,
-            one.order_number,
-            one.order_date,
-            PUBLIC.mask(one.reason or ""),
-            bool(one.paper_id),
+            shortening.advertised_day,
+            shortening.last_day,
+            shortening.order_number,
+            shortening.order_date,
+            PUBLIC.mask(shortening.reason or ""),
+            bool(shortening.paper_id),
         )
-        for one in shortenings_of(session, round_)
+        for shortening in shortenings_of(session, round_)
     ]
 
 
 def find_draft(session: Session, round_: Round) -> Content | None:
-    """Return the content that was put before the public; None where there are only files, or it never was."""
+    """Return the draft that was shown to the public, or None if it was not shown or consists only of files."""
     return public_content(session, round_.document, _shown_edition(round_))
 
 
@@ -269,7 +284,7 @@ def public_content(session: Session, document: Document, number: int | None) -> 
 
 
 def shows_image(session: Session, round_: Round, sha256: str) -> bool:
-    """Return whether that content holds an image."""
+    """Return whether a round's public draft contains an image."""
     return has_image(session, round_.document, _shown_edition(round_), sha256)
 
 
@@ -280,12 +295,12 @@ def has_image(session: Session, document: Document, number: int | None, sha256: 
 
 
 def draft_books(session: Session, round_: Round) -> list[PlanFile]:
-    """Return the uploaded plan books of that edition; none of its other files is public."""
+    """Return the uploaded plan books of a round's public draft. The edition's other files are not public."""
     return sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
 
 
 def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
-    """Return those of the edition that was approved."""
+    """Return the uploaded plan books of the approved edition."""
     return sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
 
 
@@ -300,21 +315,27 @@ def passages_of(body: Body) -> list[str]:
 
 
 def places_in_words(places: Iterable[Place]) -> str:
-    """Return where something is."""
-    return ", ".join(dict.fromkeys(filter(None, (one.text.strip() or full_name(one.area or "") for one in places))))
+    """Return the distinct names of places, separated by commas."""
+    return ", ".join(
+        dict.fromkeys(filter(None, (place.text.strip() or full_name(place.area or "") for place in places)))
+    )
 
 
 def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
-    """Return the meeting of a round that was opened to the public; None also where the plan went on without it."""
-    held = round_.consultation
-    day = held.held_on or held.meeting_date
-    if day is None or held.window_opens_at is None or not (held.held_on or _is_running(round_)):
+    """Return the meeting of a round that was opened to the public, or None if the plan continued without it."""
+    consultation = round_.consultation
+    day = consultation.held_on or consultation.meeting_date
+    if day is None or consultation.window_opens_at is None or not (consultation.held_on or _is_running(round_)):
         return None
-    as_called = held.process_instance_id and day == held.meeting_date
-    time = called_in(read, str(held.process_instance_id)).time if as_called else None
-    is_online = held.channel in {"online", "hybrid"}
-    place = "" if held.channel == "online" or (is_online and _LEADS_IN.search(held.place)) else held.place
-    is_over = held.held_on is not None or day < day_of(read.now)
+    is_as_scheduled = consultation.process_instance_id and day == consultation.meeting_date
+    time = called_in(read, str(consultation.process_instance_id)).time if is_as_scheduled else None
+    is_online = consultation.channel in {"online", "hybrid"}
+    place = (
+        ""
+        if consultation.channel == "online" or (is_online and _LEADS_IN.search(consultation.place))
+        else consultation.place
+    )
+    is_over = consultation.held_on is not None or day < day_of(read.now)
     return Forum(
         day,
         time,
@@ -326,37 +347,37 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
 
 
 def spoken_of(session: Session, round_: Round, uids: Collection[str]) -> set[str | None]:
-    """Return those of some objects about which an opinion is released."""
-    wanted = select(Opinion.about).where(Opinion.consultation_id == round_.id, _RELEASED, Opinion.about.in_(uids))
-    return set(session.scalars(wanted.distinct()))
+    """Return the UIDs among `uids` that are the subject of a released opinion."""
+    query = select(Opinion.about).where(Opinion.consultation_id == round_.id, _RELEASED, Opinion.about.in_(uids))
+    return set(session.scalars(query.distinct()))
 
 
 def released_lengths(session: Session, round_: Round, *, about: str | None) -> dict[int, int]:
-    """Return how long each released text is, by id and the newest first: what pages are made of."""
-    wanted = select(Opinion.id, func.length(Opinion.public_text)).where(Opinion.consultation_id == round_.id, _RELEASED)
-    wanted = wanted.where(Opinion.about == about) if about else wanted
-    return {row[0]: row[1] for row in session.execute(wanted.order_by(Opinion.id.desc()))}
+    """Return the length of each released text by opinion ID, newest first, for pagination."""
+    query = select(Opinion.id, func.length(Opinion.public_text)).where(Opinion.consultation_id == round_.id, _RELEASED)
+    query = query.where(Opinion.about == about) if about else query
+    return {row[0]: row[1] for row in session.execute(query.order_by(Opinion.id.desc()))}
 
 
 def released(session: Session, ids: Collection[int]) -> list[Released]:
-    """Return some of these."""
-    wanted = select(Opinion.public_text, Opinion.about, Opinion.given_at).where(Opinion.id.in_(ids), _RELEASED)
-    return [*map(Released._make, session.execute(wanted.order_by(Opinion.id.desc())))]
+    """Return the released opinions with these IDs, newest first."""
+    query = select(Opinion.public_text, Opinion.about, Opinion.given_at).where(Opinion.id.in_(ids), _RELEASED)
+    return [*map(Released._make, session.execute(query.order_by(Opinion.id.desc())))]
 
 
 def _rounds_of(session: Session, document: Document) -> Sequence[Consultation]:
-    wanted = select(Consultation).filter_by(document_id=document.id).order_by(Consultation.round.desc())
-    return session.scalars(wanted.limit(_MOST_LISTED)).all()
+    query = select(Consultation).filter_by(document_id=document.id).order_by(Consultation.round.desc())
+    return session.scalars(query.limit(_MOST_LISTED)).all()
 
 
-def _open_rounds(session: Session, now: dt.datetime, *only: ColumnElement[bool]) -> list[Round]:
-    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-    found = (Round(*row) for row in session.execute(wanted.where(Consultation.window_closes_at >= now, *only)))
-    return [one for one in found if _is_open(one, now)]
+def _open_rounds(session: Session, now: dt.datetime, *conditions: ColumnElement[bool]) -> list[Round]:
+    query = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    rounds = (Round(*row) for row in session.execute(query.where(Consultation.window_closes_at >= now, *conditions)))
+    return [round_ for round_ in rounds if _is_open(round_, now)]
 
 
-def _is_public(held: Consultation) -> bool:
-    return bool(held.window_opens_at or held.published_at)
+def _is_public(consultation: Consultation) -> bool:
+    return bool(consultation.window_opens_at or consultation.published_at)
 
 
 def _is_running(round_: Round) -> bool:

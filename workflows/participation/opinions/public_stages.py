@@ -1,4 +1,4 @@
-"""The path of a plan in the six stages that the public is told of, each with its day."""
+"""Summarises a plan's progress for the public as six stages, each with a date."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipp
 
 
 class Stage(IntEnum):
-    """The stages, by their numbers."""
+    """The six public stages in order. `HEARING` is the consultation."""
 
     GATHERING = 1
     WRITING = 2
@@ -41,100 +41,124 @@ _DUE_STEPS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Station:
-    """A stage of one plan; `day` is when it ended, else when it is to end."""
+    """A plan's progress in one stage. `day` is when the stage ended, or else when it is due to end."""
 
     stage: Stage
     is_done: bool
     is_now: bool
     day: dt.date | None
-    is_outdated: bool  # that day cannot be kept any more
+    is_outdated: bool  # the due date can no longer be met
     skipped: tuple[str, ...] = ()  # `FORUM`, or the bodies whose decision was skipped in it
-    paper: Provenance | None = None  # the record of how it ended, or of the letter that returned the plan
+    paper: Provenance | None = None  # the paper record that ended the stage or returned the plan
 
     @property
     def is_left_out(self) -> bool:
-        """Whether the plan has gone past the hearing without one, or past a stage without a body's decision."""
+        """Whether the plan has passed this stage without its consultation or without a body's decision."""
         return self.is_done and (bool(self.skipped) or (self.stage is Stage.HEARING and self.day is None))
 
 
-def stations_of(session: Session, document: Document, last: Consultation | None, *, now: dt.datetime) -> list[Station]:
-    """Return the six stages of a plan with its last round; none where it has ended without a new edition in force."""
+def stations_of(
+    session: Session, document: Document, last_round: Consultation | None, *, now: dt.datetime
+) -> list[Station]:
+    """Return a plan's six stages, or an empty list if it ended without a new edition in force."""
     if document.is_registered or document.state in {DocumentState.UNCHANGED, DocumentState.REJECTED}:
         return []
     steps = select(Step.stage, func.min(Step.opened_at)).where(Step.document_id == document.id)
-    begun = {
+    start_times = {
         row[0]: row[1] for row in session.execute(steps.where(Step.state != StepState.CANCELLED).group_by(Step.stage))
     }
-    reached, cycle = _reached(document, last, begun, now), session.get_one(Cycle, document.cycle_id)
-    heard = (last.window_closes_at or last.held_on or last.meeting_date) if last else None
-    skips = _skips(session, document, last) if reached > Stage.HEARING else {}
+    reached, cycle = _reached(document, last_round, start_times, now), session.get_one(Cycle, document.cycle_id)
+    consultation_end = (
+        (last_round.window_closes_at or last_round.held_on or last_round.meeting_date) if last_round else None
+    )
+    skips = _skips(session, document, last_round) if reached > Stage.HEARING else {}
     ends = (
-        begun.get("draft"), last.opened_at if last else begun.get("committee"), heard, document.submitted_at,
-        begun.get("announcement"), document.announced_on,
-    )  # fmt: skip
-    stations, earliest = [], day_of(now)
+        start_times.get("draft"),
+        last_round.opened_at if last_round else start_times.get("committee"),
+        consultation_end,
+        document.submitted_at,
+        start_times.get("announcement"),
+        document.announced_on,
+    )
+    stages, earliest = [], day_of(now)
     for stage, ended, step in zip(Stage, ends, _DUE_STEPS[Level(document.level)], strict=True):
         is_done, end = stage < reached, ended
-        if not is_done and not (stage is Stage.HEARING and heard):
+        if not is_done and not (stage is Stage.HEARING and consultation_end):
             due = due_row(session, cycle, step, document.unit)
             end = due.due if due else None
         day = day_of(end) if isinstance(end, dt.datetime) else end
         is_outdated = not is_done and (day or earliest) < earliest
-        stations.append(Station(stage, is_done, stage == reached, day, is_outdated, skips.get(stage, ())))
+        stages.append(Station(stage, is_done, stage == reached, day, is_outdated, skips.get(stage, ())))
         earliest = earliest if is_done else max(earliest, day or earliest)
-    return _with_papers(session, document, last, stations)
+    return _with_papers(session, document, last_round, stages)
 
 
 def _with_papers(
-    session: Session, document: Document, last: Consultation | None, stations: list[Station]
+    session: Session, document: Document, last_round: Consultation | None, stages: list[Station]
 ) -> list[Station]:
-    """Give the stages that were recorded from paper their records and real dates."""
+    """Add the paper record and its date to each stage that was recorded from paper."""
     papers = provenance_in(session, [document.id])
     if not papers:
-        return stations
+        return stages
     earlier = {paper.stage: paper for paper in papers.values() if paper.is_before_adoption}
     decisions = session.scalars(select(Decision).filter_by(document_id=document.id).order_by(Decision.id.desc())).all()
-    signed = next((one for one in decisions if one.body in SIGNERS and one.outcome != Outcome.RETURN), None)
-    reviewed = next((one for one in decisions if one.body in NATIONAL), None)
+    signed = next(
+        (decision for decision in decisions if decision.body in SIGNERS and decision.outcome != Outcome.RETURN), None
+    )
+    reviewed = next((decision for decision in decisions if decision.body in NATIONAL), None)
     gathering = _GATHERING[Level(document.level)]
     gathered = [earlier[code] for code in gathering] if earlier.keys() >= gathering else []
     sources = {
         Stage.GATHERING: max(gathered, key=lambda paper: (paper.dated, paper.id), default=None),
         Stage.WRITING: earlier.get("draft"),
-        Stage.HEARING: papers.get(last.paper_id or 0) if last else None,
+        Stage.HEARING: papers.get(last_round.paper_id or 0) if last_round else None,
         Stage.ANSWERING: papers.get(signed.paper_id or 0) if signed else None,
         Stage.REVIEW: papers.get(reviewed.paper_id or 0) if reviewed else None,
     }
-    for index, station in enumerate(stations):
-        paper = sources.get(station.stage)
-        if paper is not None and station.is_done:
-            day = reviewed.meeting_date if reviewed and station.stage is Stage.REVIEW else paper.dated
-            stations[index] = replace(station, day=day, paper=paper)
-        elif station.is_now and document.state == DocumentState.RETURNED and station.stage is Stage.REVIEW:
-            stations[index] = replace(station, paper=paper)
-    return stations
+    for index, progress in enumerate(stages):
+        paper = sources.get(progress.stage)
+        if paper is not None and progress.is_done:
+            day = reviewed.meeting_date if reviewed and progress.stage is Stage.REVIEW else paper.dated
+            stages[index] = replace(progress, day=day, paper=paper)
+        elif progress.is_now and document.state == DocumentState.RETURNED and progress.stage is Stage.REVIEW:
+            stages[index] = replace(progress, paper=paper)
+    return stages
 
 
-def _skips(session: Session, document: Document, last: Consultation | None) -> dict[Stage, tuple[str, ...]]:
-    bodies = [one.body for one in skipped_decisions(session, [document.id])]
-    unheard = select(Document.id).where(Document.id == document.id, CONSULTATION_SKIPPED)
+def _skips(session: Session, document: Document, last_round: Consultation | None) -> dict[Stage, tuple[str, ...]]:
+    bodies = [decision.body for decision in skipped_decisions(session, [document.id])]
+    skipped_consultation = select(Document.id).where(Document.id == document.id, CONSULTATION_SKIPPED)
     return {
-        Stage.HEARING: (FORUM,) if last and last.meeting_date and not last.held_on and session.scalar(unheard) else (),
+        Stage.HEARING: (FORUM,)
+        if last_round and last_round.meeting_date and not last_round.held_on and session.scalar(skipped_consultation)
+        else (),
         Stage.ANSWERING: tuple(body for body in bodies if body not in NATIONAL),
         Stage.REVIEW: tuple(body for body in bodies if body in NATIONAL),
     }
 
 
-def _reached(document: Document, last: Consultation | None, begun: dict[str, dt.datetime], now: dt.datetime) -> int:
+def _reached(
+    document: Document, last_round: Consultation | None, start_times: dict[str, dt.datetime], now: dt.datetime
+) -> int:
+    """Return the number of the plan's current stage. An announced plan is one past the last stage."""
     if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
         return Stage.ANNOUNCING + (document.state == DocumentState.ANNOUNCED)
     if document.state == DocumentState.SUBMITTED:
         return Stage.REVIEW
-    if last is not None and not last.answered_at and last.window_closes_at and now < last.window_closes_at:
+    if (
+        last_round is not None
+        and not last_round.answered_at
+        and last_round.window_closes_at
+        and now < last_round.window_closes_at
+    ):
         return Stage.HEARING
-    if last is not None and last.closed_at is None and begun.get("committee", last.opened_at) <= last.opened_at:
-        is_over = last.window_closes_at <= now if last.window_closes_at else last.held_on
-        return Stage.ANSWERING if is_over or last.answered_at else Stage.HEARING
-    if last is not None or "committee" in begun:
+    if (
+        last_round is not None
+        and last_round.closed_at is None
+        and start_times.get("committee", last_round.opened_at) <= last_round.opened_at
+    ):
+        is_over = last_round.window_closes_at <= now if last_round.window_closes_at else last_round.held_on
+        return Stage.ANSWERING if is_over or last_round.answered_at else Stage.HEARING
+    if last_round is not None or "committee" in start_times:
         return Stage.REVIEW if document.state == DocumentState.RETURNED else Stage.ANSWERING
-    return Stage.WRITING if "draft" in begun else Stage.GATHERING
+    return Stage.WRITING if "draft" in start_times else Stage.GATHERING

@@ -1,4 +1,4 @@
-"""The one way by which opinions enter a round, however they came."""
+"""Adds opinions to a round. The opinions of every channel are stored through this module."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ LONGEST: Final = 5000
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewOpinion:
-    """What enters; the columns of `Opinion` explain the fields."""
+    """An opinion that is about to be stored. The columns of `Opinion` explain the fields."""
 
     text: str
     way: Way
@@ -40,23 +40,26 @@ class NewOpinion:
     entered_by: str | None = None
 
 
-def enter(session: Session, round_: Round, new: Sequence[NewOpinion]) -> list[Opinion]:
-    """Keep opinions as they were written; the caller has asked the policy, and whether `once` is known.
+def enter(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -> list[Opinion]:
+    """Store opinions with their original text.
+
+    The caller must have checked the permission, and that no opinion has the same idempotency key (`once`).
 
     Raises:
-        RoundNotOpen: The answers are closed, and one is not meant for the next round.
+        RoundNotOpen: The answers are closed, and an opinion is not meant for the next round.
         OpinionRefused: A text is empty or too long.
     """
     lock(session, round_, shared=True)
-    if not round_.takes_opinions and any(one.state != OpinionState.NEXT for one in new):
+    if not round_.takes_opinions and any(opinion.state != OpinionState.NEXT for opinion in new_opinions):
         raise RoundNotOpen(round=round_.key)
-    for one in new:
-        if not one.text.strip() or len(one.text) > LONGEST:
-            raise OpinionRefused(f"Expected a text of 1 to {LONGEST} signs, but got {len(one.text)}.", field="text")
-    of_round = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
+    for opinion in new_opinions:
+        if not opinion.text.strip() or len(opinion.text) > LONGEST:
+            raise OpinionRefused(f"Expected a text of 1 to {LONGEST} signs, but got {len(opinion.text)}.", field="text")
+    round_columns = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
     names = [field.name for field in fields(NewOpinion)]
     rows = [
-        Opinion(**{name: getattr(one, name) for name in names}, **of_round, digest=digest_of(one.text)) for one in new
+        Opinion(**{name: getattr(opinion, name) for name in names}, **round_columns, digest=digest_of(opinion.text))
+        for opinion in new_opinions
     ]
     session.add_all(rows)
     session.flush()
@@ -64,10 +67,11 @@ def enter(session: Session, round_: Round, new: Sequence[NewOpinion]) -> list[Op
 
 
 def carry_in(session: Session, round_: Round) -> None:
-    """Take over what came too late for the unit's earlier rounds; what was doubtful then is held now."""
-    of_unit = select(Consultation.id).join(Document).where(Document.unit == round_.document.unit)
-    waiting = (Opinion.consultation_id.in_(of_unit), Opinion.state == OpinionState.NEXT)
+    """Move the late opinions of the unit's earlier rounds into this round. Flagged opinions become held."""
+    unit_round_ids = select(Consultation.id).join(Document).where(Document.unit == round_.document.unit)
+    waiting = (Opinion.consultation_id.in_(unit_round_ids), Opinion.state == OpinionState.NEXT)
     state = case((Opinion.held_for == "", OpinionState.IN.value), else_=OpinionState.HELD.value)
-    once = case((Opinion.channel != "site", Opinion.once))  # the ticket of a form is that of one round
-    moved = {"consultation_id": round_.id, "state": state, "passage": None, "once": once}
-    session.execute(update(Opinion).where(*waiting).values(moved))
+    # A form's token is valid for one round only.
+    idempotency_key = case((Opinion.channel != "site", Opinion.once))
+    columns = {"consultation_id": round_.id, "state": state, "passage": None, "once": idempotency_key}
+    session.execute(update(Opinion).where(*waiting).values(columns))

@@ -1,4 +1,4 @@
-"""A round of consultation with its plan: how it is named, locked, and who works in it."""
+"""Finds and locks consultation rounds, checks who may edit them, and records their history."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ _NUMBERED: Final = re.compile(r"(.+)/(\d{1,6})")
 
 @dataclass(frozen=True, slots=True)
 class Round:
-    """The rows of a round and of its plan, in one session."""
+    """A consultation round and its plan, loaded in the same session."""
 
     consultation: Consultation
     document: Document
     _: KW_ONLY
-    profile: Profile | None = STAFF  # what its lists mask; `masked_reading.read_as` sets it for a reader
+    profile: Profile | None = STAFF  # the masking for the round's lists, which `read_as` sets for a reader
 
     def mask(self, text: str) -> str:
         """Return a text as the round's reader may see it."""
@@ -45,46 +45,46 @@ class Round:
 
     @property
     def id(self) -> int:
-        """That of its consultation."""
+        """The ID of the consultation."""
         return self.consultation.id
 
     @property
     def key(self) -> str:
-        """What commands call it: FY2571-NEW/TH-50/1."""
+        """The key that identifies the round in commands, such as FY2571-NEW/TH-50/1."""
         return f"{self.document.plan_key}/{self.consultation.round}"
 
     @property
     def is_final(self) -> bool:
-        """Whether its answers stay as they are."""
+        """Whether the round is published or closed, so that its answers can no longer change."""
         return bool(self.consultation.published_at or self.consultation.closed_at)
 
     @property
     def takes_opinions(self) -> bool:
-        """Whether anything may still enter it; the public has its window besides."""
+        """Whether opinions can still be added. Public opinions also need an open comment period."""
         return self.consultation.answered_at is None and not self.is_final
 
 
 def get_round(session: Session, key: str) -> Round:
-    """Return a round by its key; by that of a plan, its newest.
+    """Return a round by its key. Given a plan's key, return that plan's newest round.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: There is no such round.
     """
     numbered = _NUMBERED.fullmatch(key)
-    asked = {"plan": numbered[1], "number": int(numbered[2])} if numbered else {"plan": key}
-    found = session.execute(_BY_NUMBER if numbered else _NEWEST, asked).first()
-    if found is None:
+    parameters = {"plan": numbered[1], "number": int(numbered[2])} if numbered else {"plan": key}
+    row = session.execute(_BY_NUMBER if numbered else _NEWEST, parameters).first()
+    if row is None:
         raise PlanNotFound(f"Expected a round of consultation {key!r}, but there is none.", plan=key)
-    return Round(*found)
+    return Round(*row)
 
 
 def all_rounds(session: Session) -> list[Round]:
-    """Return the rounds of all plans, about a hundred a year; the newest first."""
-    return [Round(*found) for found in session.execute(_ROUNDS.order_by(Consultation.id.desc()))]
+    """Return the rounds of all plans, newest first. There are about a hundred a year."""
+    return [Round(*row) for row in session.execute(_ROUNDS.order_by(Consultation.id.desc()))]
 
 
 def round_of(session: Session, consultation_id: int) -> Round:
-    """Return the round that a row refers to."""
+    """Return the round with this consultation ID."""
     if is_reading(session):  # The page has usually read the round and its plan already.
         consultation = session.get_one(Consultation, consultation_id)
         return Round(consultation, session.get_one(Document, consultation.document_id))
@@ -92,40 +92,43 @@ def round_of(session: Session, consultation_id: int) -> Round:
 
 
 def find_round_of_run(session: Session, instance_id: str) -> Round | None:
-    """Return the round that a run of the consultation has opened last."""
-    wanted = _ROUNDS.where(Consultation.process_instance_id == int(instance_id))
-    found = session.execute(wanted.order_by(Consultation.id.desc()).limit(1)).first()
-    return Round(*found) if found else None
+    """Return the latest round that a consultation's process instance has opened."""
+    query = _ROUNDS.where(Consultation.process_instance_id == int(instance_id))
+    row = session.execute(query.order_by(Consultation.id.desc()).limit(1)).first()
+    return Round(*row) if row else None
 
 
 def find_round_of_task(session: Session, task: Task) -> Round | None:
-    """Return `find_round_of_run` for a task's instance, from the records that its page shares."""
+    """Return the latest round of a task's instance, using the records that are cached for the page."""
     plan = find_document(session, task.business_key or "")
     rounds = reversed(consultations(session, plan.id)) if plan else ()
-    found = next((round_ for round_ in rounds if round_.process_instance_id == int(task.instance_id)), None)
-    return Round(found, plan) if plan and found else None
+    consultation = next((round_ for round_ in rounds if round_.process_instance_id == int(task.instance_id)), None)
+    return Round(consultation, plan) if plan and consultation else None
 
 
 def lock(session: Session, round_: Round, *, shared: bool = False) -> None:
-    """Read a round anew and hold it until the commit: who only adds opinions shares it, all others have it alone."""
+    """Reload a round and lock it until the commit.
+
+    Callers that only add opinions take a `shared` lock. All others take an exclusive lock.
+    """
     session.flush()
     session.refresh(round_.consultation, with_for_update={"read": shared})
 
 
 def check_drafter(uow: UnitOfWork, round_: Round) -> None:
-    """Ask the policy whether the actor keeps this register.
+    """Check that the actor may edit this round's register.
 
     Raises:
-        NotAuthorized: They are none of the plan's drafters.
+        NotAuthorized: The actor is not one of the plan's drafters.
     """
     POLICY.check_position(uow.session, "settle_opinions", uow.actor, uow.now, position=drafters_of(round_.document))
 
 
 def begin_work(uow: UnitOfWork, round_: Round) -> None:
-    """Lock a round for an act of its drafters on groups and answers.
+    """Lock a round so that a drafter can change its groups and answers.
 
     Raises:
-        NotAuthorized: The actor is none of them.
+        NotAuthorized: The actor is not a drafter.
         AnswersFinal: The round has ended.
     """
     check_drafter(uow, round_)
@@ -137,8 +140,8 @@ def begin_work(uow: UnitOfWork, round_: Round) -> None:
 def note(
     uow: UnitOfWork, round_: Round, act: str, *, count: int, text: str = "", group_id: int | None = None
 ) -> OpinionAct:
-    """Write an act into the history of a register; `text` is the actor's, never a sender's."""
-    by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
-    done = OpinionAct(consultation_id=round_.id, group_id=group_id, act=act, count=count, text=text, **by)
-    uow.session.add(done)
-    return done
+    """Add an action to the register's history. `text` must come from the actor, never from a sender."""
+    author = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+    entry = OpinionAct(consultation_id=round_.id, group_id=group_id, act=act, count=count, text=text, **author)
+    uow.session.add(entry)
+    return entry

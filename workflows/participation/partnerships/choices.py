@@ -18,7 +18,7 @@ from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.content.queries import copy_of
 
-_RECENT: Final = 3  # plans, and budget years
+_RECENT: Final = 3  # the number of recent plans and budget years to search
 
 
 class Target(NamedTuple):
@@ -31,19 +31,23 @@ class Target(NamedTuple):
 
 def targets_of(session: Session, unit: str) -> dict[str, Target]:
     """Return the issues and projects of a unit's recent budget years and plans by uid, issues first."""
-    found: dict[str, Target] = {}
+    targets: dict[str, Target] = {}
     years = select(BudgetYear).filter_by(unit=unit).order_by(BudgetYear.fiscal_year.desc()).limit(_RECENT)
     for year in session.scalars(years).all():
         projects = select(YearProject).filter_by(year_id=year.id, state=State.ACTIVE, administration=False)
-        for one in session.scalars(projects.order_by(YearProject.id)):
-            found.setdefault(one.uid, Target(one.name, fiscal_year=year.fiscal_year))
-            found.setdefault(one.issue_uid, Target(one.issue_name, is_issue=True))
+        for project in session.scalars(projects.order_by(YearProject.id)):
+            targets.setdefault(project.uid, Target(project.name, fiscal_year=year.fiscal_year))
+            targets.setdefault(project.issue_uid, Target(project.issue_name, is_issue=True))
     for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
         content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or copy_of(session, plan)
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
-                found.setdefault(item.uid, Target(label_of(content, item), isinstance(item.body, Issue)))
-    return {uid: one for uid, one in sorted(found.items(), key=lambda pair: not pair[1].is_issue) if uid and one.name}
+                targets.setdefault(item.uid, Target(label_of(content, item), isinstance(item.body, Issue)))
+    return {
+        uid: target
+        for uid, target in sorted(targets.items(), key=lambda pair: not pair[1].is_issue)
+        if uid and target.name
+    }
 
 
 def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
@@ -57,6 +61,6 @@ def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
 
 def owners_of(session: Session, unit: str) -> dict[str, Unit]:
     """Return the offices that can follow up a commitment, by code."""
-    homes = [code for code in provinces() if unit in {code, cluster_of(code)}]
-    query = select(Unit).where(Unit.parent.in_(homes), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
-    return {one.code: one for one in session.scalars(query.order_by(Unit.name_order))}
+    province_codes = [code for code in provinces() if unit in {code, cluster_of(code)}]
+    query = select(Unit).where(Unit.parent.in_(province_codes), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
+    return {office.code: office for office in session.scalars(query.order_by(Unit.name_order))}

@@ -1,4 +1,4 @@
-"""What the commands share: the lock, the proof and the history."""
+"""Helpers with which the commands lock a partnership, store proofs and write its history."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ class Proof:
 
 
 def locked(uow: UnitOfWork, partnership_id: int, seen: int | None = None) -> Partnership:
-    """Lock a readable partnership after its process instance. `seen` is the revision that a form has shown."""
+    """Lock and return a partnership that the actor may read. Its process instance is locked first.
+
+    `seen` is the revision that the user's form showed.
+    """
     session = uow.session
     partnership = readable_partnership(session, partnership_id, access_of(uow))
     uow.instances.hold(partnership.instance_id)
     session.flush()
-    for one in partnership.all_commitments:
-        session.expire(one)
+    for commitment in partnership.all_commitments:
+        session.expire(commitment)
     session.expire(partnership)
     session.refresh(partnership, with_for_update={"key_share": True})
     if seen not in {None, partnership.revision}:
@@ -57,9 +60,9 @@ def store_proof(uow: UnitOfWork, partnership: Partnership, proof: Proof, *, is_a
 
 
 def log(uow: Context, partnership: Partnership, action: str, *lines: str) -> None:
-    """Append to the history, and outdate the forms that are open."""
+    """Add an entry to the history, and increase the revision so that open forms become outdated."""
     partnership.revision += 1
-    who = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity or "", "recorded_at": uow.now}
+    author = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity or "", "recorded_at": uow.now}
     detail = "\n".join(filter(None, lines))
-    uow.session.add(PartnershipEvent(partnership_id=partnership.id, action=action, detail=detail, **who))
+    uow.session.add(PartnershipEvent(partnership_id=partnership.id, action=action, detail=detail, **author))
     uow.session.flush()

@@ -23,13 +23,16 @@ from workflows.plans.paper_records.errors import DateOutOfOrder
 def create(
     uow: UnitOfWork, unit: str, terms: Terms, signature: Proof | None = None, *, offer_id: int | None = None
 ) -> Partnership:
-    """Record a signed agreement, or propose an unsigned one to the committee. Sending it twice makes one."""
+    """Record a signed agreement, or propose an unsigned one to the committee.
+
+    If the same terms are submitted again, return the existing agreement.
+    """
     session = uow.session
     access_of(uow).require_write(unit)
     session.get_one(Unit, unit, with_for_update={"key_share": True})
-    same = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
-    if found := session.scalar(same.where(Partnership.state.in_((*PENDING, *SIGNED)))):
-        return found
+    duplicates = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
+    if existing := session.scalar(duplicates.where(Partnership.state.in_((*PENDING, *SIGNED)))):
+        return existing
     offer = offers.undecided_offer(uow, unit, offer_id) if offer_id else None
     partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
     write_terms(uow, partnership, terms, {offer.about: offer.about_name} if offer else {})
@@ -55,7 +58,10 @@ def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | 
 
 
 def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: PlanningOfficeAccess) -> bool:
-    """Tell whether a person may record the signatures: the open step's position may, or else the planners."""
+    """Return whether a person may record the signatures.
+
+    If a signing task is open, it must be offered to that person. Otherwise the planners may record them.
+    """
     task = AGREEMENT.open_task(read, partnership, SIGN)
     if task is None or person == SYSTEM.id:
         return access.may_write(partnership.unit)
@@ -63,7 +69,7 @@ def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: Pl
 
 
 def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
-    """Record the signature when the process asks for it, and start following the commitments."""
+    """Record the signature when the process asks for it, and start tracking the commitments."""
     partnership = locked(uow, partnership_id)
     if not may_sign(uow, partnership, uow.actor.id, access_of(uow)):
         raise NotAuthorized(
@@ -85,16 +91,18 @@ def correct(
     """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
     partnership = _managed(uow, partnership_id, State.ACTIVE, seen=seen)
     reason, before = checked_text(reason, "reason", required=True), _lines(partnership)
-    followed = {one: (one.due_on, one.owner_code) for one in partnership.commitments}
+    earlier_assignments = {
+        commitment: (commitment.due_on, commitment.owner_code) for commitment in partnership.commitments
+    }
     write_terms(uow, partnership, terms, {})
     _write_signature(uow, partnership, signature)
-    for one, earlier in followed.items():
-        if earlier != (one.due_on, one.owner_code):
-            tasks.COMMITMENT.stop(uow, one, tasks.NOT_NEEDED)
+    for commitment, earlier in earlier_assignments.items():
+        if earlier != (commitment.due_on, commitment.owner_code):
+            tasks.COMMITMENT.stop(uow, commitment, tasks.NOT_NEEDED)
     after = _lines(partnership)
     old, new = (
-        [f"เดิม: {one}" for one in before if one not in after],
-        [f"ใหม่: {one}" for one in after if one not in before],
+        [f"เดิม: {line}" for line in before if line not in after],
+        [f"ใหม่: {line}" for line in after if line not in before],
     )
     log(uow, partnership, "corrected", reason, *old, *new)
     tasks.update_tasks(uow, partnership)
@@ -107,7 +115,7 @@ def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
     if not partnership.is_owed and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
         return
     if AGREEMENT.is_running(uow, partnership):
-        if not AGREEMENT.waits_at(uow, partnership, SETTLE):  # closing early must not pass over an open step
+        if not AGREEMENT.waits_at(uow, partnership, SETTLE):  # Closing early must not skip an open step.
             raise PartnershipChanged
         with uow.as_system():
             uow.instances.set_variables(partnership.instance_id, {"is_closed": True, "result": result})
@@ -127,10 +135,10 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
 
 
 def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
-    """Withdraw a proposal, or an agreement that was recorded by mistake. It leaves all totals."""
+    """Withdraw a proposal, or an agreement that was recorded by mistake. It no longer counts in any total."""
     partnership = _managed(uow, partnership_id, *PENDING, State.ACTIVE)
-    for one in partnership.commitments:
-        require_no_deliveries(one, "reason")
+    for commitment in partnership.commitments:
+        require_no_deliveries(commitment, "reason")
     partnership.state = State.WITHDRAWN
     log(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
     AGREEMENT.stop(uow, partnership, tasks.NOT_NEEDED)

@@ -18,7 +18,7 @@ from workflows.participation.partnerships.terms import check_value, tally
 
 def owned_commitment(partnership: Partnership, commitment_id: int, access: PlanningOfficeAccess) -> Commitment:
     """Return a commitment whose deliveries the person may record."""
-    commitment = next((one for one in partnership.commitments if one.id == commitment_id), None)
+    commitment = next((candidate for candidate in partnership.commitments if candidate.id == commitment_id), None)
     if commitment is None:
         raise PartnershipNotFound
     if not may_deliver(commitment, access):
@@ -29,7 +29,7 @@ def owned_commitment(partnership: Partnership, commitment_id: int, access: Plann
 def commitment_with(
     partnership: Partnership, delivery_id: int, access: PlanningOfficeAccess
 ) -> tuple[Commitment, PartnerDelivery]:
-    """Return a delivery that the person may withdraw, after its commitment."""
+    """Return a delivery's commitment and the delivery, if the person may withdraw it."""
     for commitment in partnership.commitments:
         for delivery in commitment.deliveries:
             if delivery.id == delivery_id:
@@ -76,6 +76,7 @@ def withdraw_delivery(uow: UnitOfWork, partnership_id: int, delivery_id: int, re
 
 
 def _update(uow: UnitOfWork, commitment: Commitment, delivery: PartnerDelivery, action: str, note: str) -> None:
+    """Recalculate a commitment after a change to its deliveries, and update the history and the tasks."""
     tally(commitment)
     value = f" · {format_thai_baht(delivery.amount)}" if delivery.amount else ""
     log(

@@ -41,7 +41,7 @@ class Partnership(Base):
     @property
     def commitments(self) -> list[Commitment]:
         """The commitments that no correction has removed."""
-        return [one for one in self.all_commitments if not one.removed]
+        return [commitment for commitment in self.all_commitments if not commitment.removed]
 
     @property
     def is_owed(self) -> bool:
@@ -50,7 +50,10 @@ class Partnership(Base):
 
 
 class Commitment(Base):
-    """What one partner gives by a date. It has at most one issue or project, so that no total counts it twice."""
+    """A partner's promise to contribute by a date.
+
+    It refers to at most one issue or project, so that no total counts it twice.
+    """
 
     __tablename__ = "partnership_commitment"
 
@@ -81,8 +84,8 @@ class Commitment(Base):
 
     @property
     def mark(self) -> str:
-        """The hash of what a delivery rests on: this commitment's terms and its earlier deliveries."""
-        entries = [bool(one.withdrawn) for one in self.deliveries]
+        """The hash of this commitment's terms and deliveries, for detecting an outdated form."""
+        entries = [bool(delivery.withdrawn) for delivery in self.deliveries]
         facts = self.partner_code, self.description, self.in_kind, self.amount, entries
         return hashlib.sha256(repr(facts).encode()).hexdigest()
 
@@ -110,7 +113,7 @@ class ProofFile(Base):
 
 
 class PartnerDelivery(Base):
-    """All or part of a commitment. A wrong entry is withdrawn, not deleted."""
+    """A delivery of all or part of a commitment. A wrong entry is withdrawn, not deleted."""
 
     __tablename__ = "partnership_delivery"
 
@@ -127,7 +130,7 @@ class PartnerDelivery(Base):
 
 
 class PartnershipEvent(Base):
-    """A line of a partnership's history."""
+    """An entry in a partnership's history."""
 
     __tablename__ = "partnership_event"
 
@@ -163,5 +166,5 @@ class Offer(Base):
 
     @property
     def reference(self) -> str:
-        """The number that the sender quotes to the planners. It opens nothing."""
+        """The number that the sender quotes to the planners. It grants no access."""
         return self.key[:8].upper()

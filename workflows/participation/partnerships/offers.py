@@ -41,13 +41,13 @@ def receive(uow: UnitOfWork, offer: Offer, source: rate_limits.Source, *, words:
     """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox."""
     session = uow.session
     session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
-    if same := session.scalar(select(Offer).filter_by(key=offer.key)):
-        return same
-    doubt = rate_limits.count(
+    if existing := session.scalar(select(Offer).filter_by(key=offer.key)):
+        return existing
+    verdict = rate_limits.count(
         session, source, words=words, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
     )
     offer.received_at, offer.state = uow.now, OfferState.HELD
-    if not doubt.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
+    if not verdict.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
         offer.state = OfferState.WAITING
         OFFER.start(uow, offer, offer.unit, offer.about_name, {})
     elif count(session, offer.unit, OfferState.HELD) >= MAX_HELD:
@@ -82,7 +82,7 @@ def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
 
 
 def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
-    """Link a locked offer to the agreement that was made of it, and complete its task."""
+    """Link a locked offer to the agreement that resulted from it, and complete its task."""
     offer.state, offer.decided_at, offer.partnership_id = OfferState.ACCEPTED, uow.now, partnership_id
     OFFER.complete(uow, offer, REVIEW, {"comment": "รับข้อเสนอและจัดทำข้อตกลงแล้ว"}, for_anyone=True)
 
@@ -90,8 +90,10 @@ def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
 def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
     """Decline the held offers, except those that arrived after the one with the id `up_to`."""
     access_of(uow).require_write(unit)
-    held = update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, 2**63 - 1)))
-    uow.session.execute(held.values(state=OfferState.DECLINED, decided_at=uow.now))
+    held_offers = (
+        update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, 2**63 - 1)))
+    )
+    uow.session.execute(held_offers.values(state=OfferState.DECLINED, decided_at=uow.now))
 
 
 def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
@@ -106,7 +108,7 @@ def _await_review(_acting: Acting, offer: Offer, _event: engine.events.TaskEvent
 
 
 def _undo_review(_acting: Acting, offer: Offer, _event: engine.events.TaskReopened) -> None:
-    """Keep an accepted offer, because an agreement was made of it."""
+    """Refuse to reopen an accepted offer, because an agreement is based on it."""
     if offer.state == OfferState.ACCEPTED:
         raise PartnershipChanged
 

@@ -1,4 +1,7 @@
-"""A unit's staff and those above it read its partnerships, and its planning office keeps them."""
+"""Decides who may read and edit partnerships.
+
+The staff of a unit and of the units above it can read its partnerships. Its planning office can edit them.
+"""
 
 from __future__ import annotations
 
@@ -7,5 +10,5 @@ from workflows.organization.permissions import PlanningOfficeAccess
 
 
 def access_of(uow: Context) -> PlanningOfficeAccess:
-    """Return what the actor may do in the capacity in which they act."""
+    """Return the actor's permissions in their current capacity."""
     return PlanningOfficeAccess.of(uow.session, uow.actor, uow.now)

@@ -65,9 +65,10 @@ CONTRACT: Final = Contract(
 
 
 def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Tell the process that no partner owes anything, if that is so.
+    """Send the process the settlement message if no partner owes anything.
 
-    While a task is open, this is called again when it ends. Nothing calls it after a timer, so the message waits then.
+    If a task is open, no message is sent, because this function is called again when the task ends. It is not called
+    after a timer, so in that case the message is stored until the process waits for it.
     """
     if partnership.is_owed or not AGREEMENT.is_running(uow, partnership):
         return
@@ -81,9 +82,9 @@ def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
         time_to_live = None
     else:
         return
-    once = f"{partnership.instance_id}-{partnership.revision}"
+    message_id = f"{partnership.instance_id}-{partnership.revision}"
     with uow.as_system():
-        uow.messages.correlate(_SETTLED, str(partnership.id), message_id=once, time_to_live=time_to_live)
+        uow.messages.correlate(_SETTLED, str(partnership.id), message_id=message_id, time_to_live=time_to_live)
 
 
 def _await_decision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
@@ -99,7 +100,7 @@ def _await_signature(_acting: Acting, partnership: Partnership, _event: engine.e
 
 
 def _advance(partnership: Partnership, state: State) -> None:
-    """Change the state of an unsigned agreement. A signed one stays in force whatever step follows."""
+    """Change the state of an unsigned agreement. A signed agreement stays in force at every later step."""
     if partnership.state in PENDING:
         partnership.state = state
 
@@ -157,12 +158,12 @@ def _close(acting: Acting, partnership: Partnership, event: engine.events.TaskCo
 
 
 def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: engine.events.TaskReopened) -> None:
-    """Keep a step whose record has its own commands for corrections."""
+    """Refuse to undo a step, because its record has dedicated commands for corrections."""
     raise RecordMissing
 
 
 def _log_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
-    """Add the decision of an approval that the office inserted to the history."""
+    """Write the decision to the history, for an approval step that the office added to the diagram."""
     if action := _OWN_DECISIONS.get(text(event.variables, "outcome")):
         log(acting, partnership, action, event.name, text(event.variables, "comment"))
 
@@ -193,6 +194,7 @@ def _last_resolution(session: Session, partnership: Partnership) -> str | None:
 
 
 def _missing(_session: Session, partnership: Partnership, action: Action) -> Action | None:
+    """Return the action that must come first. An agreement cannot be closed before it is signed."""
     return SIGN if action is CLOSE and partnership.state in PENDING else None
 
 

@@ -19,7 +19,7 @@ from workflows.participation.partnerships.states import SIGNED, State
 
 
 class Total(NamedTuple):
-    """The satang of either the cash commitments or those in kind. The two are never added."""
+    """The totals, in satang, of either the cash or the in-kind commitments. The two are never added together."""
 
     in_kind: bool
     promised: int
@@ -30,28 +30,30 @@ class Total(NamedTuple):
 
 def readable_partnership(session: Session, partnership_id: int, access: PlanningOfficeAccess) -> Partnership:
     """Return a partnership to the unit's staff, those above it, and the offices that own one of its commitments."""
-    found = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
-    if found is None or not may_read(found, access):
+    partnership = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
+    if partnership is None or not may_read(partnership, access):
         raise PartnershipNotFound
-    return found
+    return partnership
 
 
 def may_read(partnership: Partnership, access: PlanningOfficeAccess) -> bool:
-    """Tell whether a person may open a partnership."""
-    return access.may_read(partnership.unit) or any(one.owner_code in access.offices for one in partnership.commitments)
+    """Return whether a person may open a partnership."""
+    return access.may_read(partnership.unit) or any(
+        commitment.owner_code in access.offices for commitment in partnership.commitments
+    )
 
 
 def may_deliver(commitment: Commitment, access: PlanningOfficeAccess) -> bool:
-    """Tell whether a person may record and withdraw a commitment's deliveries."""
+    """Return whether a person may record and withdraw a commitment's deliveries."""
     return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
 
 
 def signed(unit: str, about: Collection[str] | None = None, *, public: bool = False) -> ColumnElement[bool]:
-    """Return the condition for the commitments that count: those of signed agreements."""
-    wanted = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
+    """Return the condition that a commitment belongs to a signed agreement, and so counts in the totals."""
+    condition = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
     if about is not None:
-        wanted &= Commitment.about.in_(about)
-    return wanted & Partnership.is_public if public else wanted
+        condition &= Commitment.about.in_(about)
+    return condition & Partnership.is_public if public else condition
 
 
 def in_year(unit: str, fiscal_year: int) -> ColumnElement[bool]:
@@ -64,12 +66,14 @@ def in_year(unit: str, fiscal_year: int) -> ColumnElement[bool]:
     project = (
         select(YearProject.id).join(BudgetYear).where(BudgetYear.unit == unit, YearProject.uid == Commitment.about)
     )
-    in_this, in_due = (project.where(BudgetYear.fiscal_year == one).exists() for one in (fiscal_year, due_year))
-    return (due_year == fiscal_year) | (in_this & ~in_due)
+    in_this_year, in_due_year = (
+        project.where(BudgetYear.fiscal_year == year).exists() for year in (fiscal_year, due_year)
+    )
+    return (due_year == fiscal_year) | (in_this_year & ~in_due_year)
 
 
 def approval_of(session: Session, partnership: Partnership) -> str:
-    """Return the number, date and conditions of the resolution by which an agreement awaits its signature."""
+    """Return the number, date and conditions of the resolution that approved a still unsigned agreement."""
     if partnership.state != State.APPROVED:
         return ""
     details = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id, action=State.APPROVED)
@@ -81,26 +85,26 @@ def is_late(today: dt.date) -> ColumnElement[bool]:
     return (Partnership.state == State.ACTIVE) & Commitment.kept_on.is_(None) & (Commitment.due_on < today)
 
 
-def commitments(wanted: ColumnElement[bool]) -> Select[Commitment]:
-    """Return the query for some commitments, the newest first."""
+def commitments(condition: ColumnElement[bool]) -> Select[Commitment]:
+    """Return the query for the commitments that meet a condition, newest first."""
     query = select(Commitment).join(Partnership).options(contains_eager(Commitment.partnership))
-    return query.where(wanted).order_by(Commitment.id.desc())
+    return query.where(condition).order_by(Commitment.id.desc())
 
 
-def totals_of(session: Session, wanted: ColumnElement[bool]) -> list[Total]:
-    """Return the totals of some commitments, cash first."""
+def totals_of(session: Session, condition: ColumnElement[bool]) -> list[Total]:
+    """Return the totals of the commitments that meet a condition, cash first."""
     sums = func.sum(Commitment.amount), func.sum(Commitment.delivered), func.count(), func.count(Commitment.kept_on)
-    query = select(Commitment.in_kind, *sums).join(Partnership).where(wanted).group_by(Commitment.in_kind)
+    query = select(Commitment.in_kind, *sums).join(Partnership).where(condition).group_by(Commitment.in_kind)
     return sorted(Total(row[0], *map(int, row[1:])) for row in session.execute(query))
 
 
 def late_count(session: Session, unit: str, today: dt.date) -> int:
     """Count a unit's late commitments of all years."""
-    return sum(one.commitments for one in totals_of(session, signed(unit) & is_late(today)))
+    return sum(total.commitments for total in totals_of(session, signed(unit) & is_late(today)))
 
 
 def unused_by_partnerships(session: Session, hashes: frozenset[str]) -> frozenset[str]:
-    """Return those of some hashes that no agreement or delivery has as its proof."""
+    """Return the file hashes among `hashes` that no agreement or delivery uses as its proof."""
     return hashes.difference(session.scalars(select(ProofFile.sha256).where(ProofFile.sha256.in_(hashes))))
 
 
@@ -109,14 +113,25 @@ def terms_of(partnership: Partnership) -> list[str]:
     lines = [partnership.title, partnership.purpose]
     if partnership.ends_on:
         lines.append(f"สิ้นสุด {day_text(partnership.ends_on)}")
-    for one in partnership.commitments:
-        value = f"{'มูลค่าประมาณ' if one.in_kind else 'เงิน'} {format_thai_baht(one.amount)}" if one.amount else ""
-        owner = f"ติดตามโดย{one.owner.name_th}" if one.owner else ""
-        parts = (one.partner.name_th, one.description, value, one.about_name, f"ภายใน {day_text(one.due_on)}", owner)
+    for commitment in partnership.commitments:
+        value = (
+            f"{'มูลค่าประมาณ' if commitment.in_kind else 'เงิน'} {format_thai_baht(commitment.amount)}"
+            if commitment.amount
+            else ""
+        )
+        owner = f"ติดตามโดย{commitment.owner.name_th}" if commitment.owner else ""
+        parts = (
+            commitment.partner.name_th,
+            commitment.description,
+            value,
+            commitment.about_name,
+            f"ภายใน {day_text(commitment.due_on)}",
+            owner,
+        )
         lines.append(" · ".join(filter(None, parts)))
     return list(filter(None, lines))
 
 
 def day_text(day: dt.date) -> str:
-    """Return a day for a stored Thai text."""
+    """Format a date with the Buddhist year, for a stored Thai text."""
     return f"{day.day}/{day.month}/{buddhist_year(day)}"

@@ -15,7 +15,7 @@ class Kind(StrEnum):
 
 
 class State(StrEnum):
-    """Where an agreement stands."""
+    """The state of an agreement."""
 
     PROPOSED = "proposed"
     RETURNED = "returned"
@@ -27,7 +27,7 @@ class State(StrEnum):
 
 
 class OfferState(StrEnum):
-    """Where an offer of support stands. A held offer may be spam, and has no task."""
+    """The state of an offer of support. A held offer may be spam, and has no task."""
 
     HELD = "held"
     WAITING = "waiting"

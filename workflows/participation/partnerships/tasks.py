@@ -38,7 +38,7 @@ _OWNER: Final = Reason(
 def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
     """Start the process, which skips the committee for a signed agreement. It replaces one that is running."""
     unit = get_unit(uow.session, partnership.unit)
-    earlier = partnership.instance_id
+    previous_instance_id = partnership.instance_id
     variables = {
         "partnership": str(partnership.id),
         "sha256": partnership.sha256,
@@ -47,11 +47,11 @@ def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
         "committee_position": _or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
     }
     AGREEMENT.start(uow, partnership, unit.code, partnership.title, variables)
-    stop_instance(uow, earlier, NOT_NEEDED)
+    stop_instance(uow, previous_instance_id, NOT_NEEDED)
 
 
 def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
-    """Give each open commitment one task, and let the process go on when none is left."""
+    """Give each open commitment one task, and let the process continue when none is open."""
     for commitment in partnership.all_commitments:
         if commitment.kept_on:
             _finish(uow, commitment)
@@ -85,6 +85,7 @@ def _finish(uow: UnitOfWork, commitment: Commitment) -> None:
 
 
 def _or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
+    """Return the position if one of its holders can sign in, or else the unit's planners."""
     holders = holders_of(uow.session, position, uow.now) if position else ()
     return position if can_sign_in(uow.session, [holder.actor.id for holder in holders]) else planner_of(unit)
 

@@ -53,7 +53,7 @@ class Terms:
 
     @property
     def sha256(self) -> str:
-        """The hash that identifies these terms. A further text that is empty does not change it."""
+        """The hash that identifies these terms. Empty entries in `texts` do not affect it."""
         pledges = [(*astuple(pledge)[:-1], *_filled(pledge.texts)) for pledge in self.pledges]
         terms = (self.title, self.kind, pledges, self.purpose, self.ends_on, self.is_public, *_filled(self.texts))
         return hashlib.sha256(ascii(terms).encode()).hexdigest()
@@ -72,34 +72,40 @@ def write_terms(uow: UnitOfWork, partnership: Partnership, terms: Terms, offered
     write_texts(partnership, {name: checked_text(text, name) for name, text in terms.texts.items()})
     partnership.sha256 = terms.sha256
     session.add(partnership)
-    stored = {one.id: one for one in partnership.commitments}
-    names = {"": "", **offered} | {one.about: one.about_name for one in stored.values()}
-    if any(one.about not in names for one in terms.pledges):
-        names |= {uid: one.name for uid, one in targets_of(session, partnership.unit).items()}
-    owners = owners_of(session, partnership.unit) | {one.owner.code: one.owner for one in stored.values() if one.owner}
+    stored = {commitment.id: commitment for commitment in partnership.commitments}
+    names = {"": "", **offered} | {commitment.about: commitment.about_name for commitment in stored.values()}
+    if any(pledge.about not in names for pledge in terms.pledges):
+        names |= {uid: target.name for uid, target in targets_of(session, partnership.unit).items()}
+    owners = owners_of(session, partnership.unit) | {
+        commitment.owner.code: commitment.owner for commitment in stored.values() if commitment.owner
+    }
     for row, pledge in enumerate(terms.pledges):
         is_stored = pledge.id in stored
-        one = stored.pop(pledge.id or 0, None) or Commitment()
+        commitment = stored.pop(pledge.id or 0, None) or Commitment()
         try:
             name = checked_text(pledge.partner, "partner", required=True)
-            is_same = is_stored and one.partner.name_th == name
-            code = one.partner_code if is_same else find_or_add(uow, partnership.unit, name, sector=pledge.sector).code
-            _write_pledge(one, pledge, names, owners)
+            is_same = is_stored and commitment.partner.name_th == name
+            code = (
+                commitment.partner_code
+                if is_same
+                else find_or_add(uow, partnership.unit, name, sector=pledge.sector).code
+            )
+            _write_pledge(commitment, pledge, names, owners)
         except DomainError as error:
             error.facts["row"] = row
             raise
-        one.partner = session.get_one(Unit, code)
+        commitment.partner = session.get_one(Unit, code)
         if not is_stored:
-            partnership.all_commitments.append(one)
-    for one in stored.values():
-        require_no_deliveries(one, "commitments")
-        one.removed = True
+            partnership.all_commitments.append(commitment)
+    for commitment in stored.values():
+        require_no_deliveries(commitment, "commitments")
+        commitment.removed = True
     session.flush()
 
 
 def require_no_deliveries(commitment: Commitment, field_key: str) -> None:
     """Raise `HasDeliveries` if anything is recorded as delivered."""
-    if any(not one.withdrawn for one in commitment.deliveries):
+    if any(not delivery.withdrawn for delivery in commitment.deliveries):
         raise HasDeliveries(field=field_key)
 
 
@@ -110,29 +116,37 @@ def check_value(amount: int, *, in_kind: bool) -> None:
 
 
 def tally(commitment: Commitment) -> None:
-    """Derive from the deliveries how much has arrived, and when the commitment was kept."""
-    valid = [one for one in commitment.deliveries if not one.withdrawn]
-    commitment.delivered = sum(one.amount for one in valid)
+    """Calculate from the deliveries how much has been delivered, and when the commitment was fulfilled."""
+    valid = [delivery for delivery in commitment.deliveries if not delivery.withdrawn]
+    commitment.delivered = sum(delivery.amount for delivery in valid)
     if commitment.delivered > commitment.amount:
         raise MoreThanPromised(field="amount")
-    is_kept = any(one.completes for one in valid) if commitment.in_kind else commitment.delivered == commitment.amount
-    commitment.kept_on = max(one.delivered_on for one in valid) if is_kept else None
+    is_kept = (
+        any(delivery.completes for delivery in valid)
+        if commitment.in_kind
+        else commitment.delivered == commitment.amount
+    )
+    commitment.kept_on = max(delivery.delivered_on for delivery in valid) if is_kept else None
 
 
 def _filled(texts: Mapping[str, str]) -> list[tuple[str, str]]:
     return sorted((name, text) for name, text in texts.items() if text)
 
 
-def _write_pledge(one: Commitment, pledge: Pledge, names: Mapping[str, str], owners: Mapping[str, Unit]) -> None:
+def _write_pledge(commitment: Commitment, pledge: Pledge, names: Mapping[str, str], owners: Mapping[str, Unit]) -> None:
     check_value(pledge.amount, in_kind=pledge.in_kind)
     if pledge.about not in names:
         raise InvalidTerms(field="about")
     if pledge.owner and pledge.owner not in owners:
         raise InvalidTerms(field="owner")
-    if one.in_kind != pledge.in_kind:
-        require_no_deliveries(one, "gives")
-    one.description = checked_text(pledge.description, "description", required=True)
-    write_texts(one, {name: checked_text(text, name) for name, text in pledge.texts.items()})
-    one.in_kind, one.amount, one.due_on = pledge.in_kind, pledge.amount, pledge.due_on
-    one.about, one.about_name, one.owner = pledge.about, names[pledge.about], owners.get(pledge.owner)
-    tally(one)
+    if commitment.in_kind != pledge.in_kind:
+        require_no_deliveries(commitment, "gives")
+    commitment.description = checked_text(pledge.description, "description", required=True)
+    write_texts(commitment, {name: checked_text(text, name) for name, text in pledge.texts.items()})
+    commitment.in_kind, commitment.amount, commitment.due_on = pledge.in_kind, pledge.amount, pledge.due_on
+    commitment.about, commitment.about_name, commitment.owner = (
+        pledge.about,
+        names[pledge.about],
+        owners.get(pledge.owner),
+    )
+    tally(commitment)

@@ -62,7 +62,7 @@ _DISTRICT: Final = re.compile(r"(?:เขต)?(?:อำเภอ|อ\.) ?\S+$")
 
 @dataclass(frozen=True, slots=True)
 class StakeholderLine:
-    """One row in the file's own words. `group` is the heading above it."""
+    """One row with the file's original texts. `group` is the heading above it."""
 
     at: Place
     name: str
@@ -81,7 +81,7 @@ def read_stakeholders(content: bytes | Opened, choices: Choices | None = None) -
 
     def read(opened: Opened, interpreter: Interpreter) -> Reading[StakeholderLine]:
         findings: list[Finding] = []
-        tables = (one for sheet in opened.sheets for one in sheet_tables(sheet, interpreter, TABLE_KIND))
+        tables = (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND))
         lines = [line for table in tables for line in _TableRows(table, interpreter, findings).lines()]
         if not lines:
             raise no_table("stakeholders", [])
@@ -95,14 +95,17 @@ def mask_except_phones(opened: Opened) -> Opened:
     sheets = []
     for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
         cells = [
-            (row.number, at) for one in TABLE_KIND.detect(sheet) for at in one.of_field("phone") for row in one.rows
+            (row.number, index)
+            for table in TABLE_KIND.detect(sheet)
+            for index in table.of_field("phone")
+            for row in table.rows
         ]
-        kept = {
+        phone_texts = {
             cell: ", ".join([*phones, *find_addresses(shown(value))])
             for cell, value in values_at(sheet, cells).items()
             if (phones := _phones(value))
         }
-        sheets.append(with_values(masked, kept))
+        sheets.append(with_values(masked, phone_texts))
     return replace(opened, sheets=sheets)
 
 
@@ -119,13 +122,13 @@ def _phones(value: Value) -> list[str]:
 
 def _phone_cells(table: Table) -> dict[int, list[Value]]:
     """Return the phone cells by row. A row with nothing else continues the row above it."""
-    found: dict[int, list[Value]] = {row.number: [] for row in table.rows}
+    cells_by_row: dict[int, list[Value]] = {row.number: [] for row in table.rows}
     columns, owner = table.of_field("phone"), None
     for row in table.rows:
-        if owner is None or any(value for at, value in enumerate(row.values) if at not in columns):
+        if owner is None or any(value for index, value in enumerate(row.values) if index not in columns):
             owner = row.number
-        found[owner] += [row.values[at] for at in columns if at < len(row.values)]
-    return found
+        cells_by_row[owner] += [row.values[index] for index in columns if index < len(row.values)]
+    return cells_by_row
 
 
 def _bare(text: str) -> str:
@@ -137,15 +140,19 @@ def _names_sector(text: str) -> bool:
 
 
 class _TableRows:
+    """A reader for one table, which applies its group and district headings to the rows below them."""
+
     def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
         self._table, self._interpreter, self._findings = table, interpreter, findings
         self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
         self._phone_cells = _phone_cells(table)
         self._rows, start = Rows(table.sheet, findings, interpreter), len(findings)
-        taken = [at for columns in self._columns.values() for at in columns]
-        self._cells = self._rows.of(table, taken, (), lambda _text: not self._columns["number"] and len(taken) == 1)
+        used_columns = [index for columns in self._columns.values() for index in columns]
+        self._cells = self._rows.of(
+            table, used_columns, (), lambda _text: not self._columns["number"] and len(used_columns) == 1
+        )
         phones = set(map(letters, self._columns["phone"]))
-        findings[start:] = [one for one in findings[start:] if one.column not in phones]
+        findings[start:] = [finding for finding in findings[start:] if finding.column not in phones]
         self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
 
     def lines(self) -> Iterator[StakeholderLine]:
@@ -157,43 +164,45 @@ class _TableRows:
         starts: list[int] = []
         is_district_outer = False
         for cells in self._cells:
-            words = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
+            texts = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
             name = _BULLET.sub("", self._text(cells, "name") or self._text(cells, "position"))
-            role = self._interpreter.chosen_role(cells.at) or self._role(cells, words, name)
+            role = self._interpreter.chosen_role(cells.at) or self._role(cells, texts, name)
             if role is RowRole.DATA and name:
                 starts.append(cells.at.row)
                 yield self._line(cells, name, group, district)
-            elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(words))):
+            elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(texts))):
                 district, is_district_outer = text.removeprefix("เขต"), is_district_outer or not group
             elif role is RowRole.HEADING:
-                group, district = _bare(" ".join(words)), district if is_district_outer else ""
+                group, district = _bare(" ".join(texts)), district if is_district_outer else ""
             elif role is RowRole.TOTAL:
                 self._check_total(cells, len(starts))
             elif role is not RowRole.NOTE:
-                self._findings.append(unused_row(cells.at, words))
+                self._findings.append(unused_row(cells.at, texts))
                 role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = role
         for column in self._columns["number"][:1]:
             check_numbers(self._interpreter, self._table, column, starts)
 
-    def _role(self, cells: Cells, words: list[str], name: str) -> RowRole:
-        if not words and not name:
+    def _role(self, cells: Cells, texts: list[str], name: str) -> RowRole:
+        if not texts and not name:
             return RowRole.NOTE
-        if words and _TOTAL.match(words[0]):
+        if texts and _TOTAL.match(texts[0]):
             return RowRole.TOTAL
-        if len(words) != 1:
+        if len(texts) != 1:
             return RowRole.DATA
-        text = _bare(words[0])
+        text = _bare(texts[0])
         stands_out = not self._has_number(cells) and (self._is_numbered or not name)
         if _names_sector(text) or (stands_out and _DISTRICT.match(text)):
             return RowRole.HEADING
         if stands_out and not name and min(cells.texts) <= self._table.columns[0].at:
-            self._findings.append(unused_row(cells.at, words, Code.HEADING_GUESSED))
+            self._findings.append(unused_row(cells.at, texts, Code.HEADING_GUESSED))
             return RowRole.HEADING
         return RowRole.DATA
 
     def _has_number(self, cells: Cells) -> bool:
-        return any(cells.texts.get(at, "").strip("()").replace(".", "").isdecimal() for at in self._columns["number"])
+        return any(
+            cells.texts.get(index, "").strip("()").replace(".", "").isdecimal() for index in self._columns["number"]
+        )
 
     def _check_total(self, cells: Cells, count: int) -> None:
         text = " ".join(cells.texts.values())
@@ -203,7 +212,9 @@ class _TableRows:
             self._interpreter.checks.append(check)
 
     def _text(self, cells: Cells, field: str) -> str:
-        return unescape(next(filter(None, (self._rows.text(cells, at, field) for at in self._columns[field])), ""))
+        return unescape(
+            next(filter(None, (self._rows.text(cells, index, field) for index in self._columns[field])), "")
+        )
 
     def _line(self, cells: Cells, name: str, group: str, district: str) -> StakeholderLine:
         phone_cells = self._phone_cells[cells.at.row]
@@ -217,17 +228,21 @@ class _TableRows:
             prefix = kind if kind.startswith(("เทศบาล", "องค์การ")) else f"{kind.rstrip('.')}."
             name, kind = name if _LOCAL_TYPE.search(name) or "เทศมนตรี" in name else prefix + name, ""
         return StakeholderLine(
-            at=cells.at, name=name, group=group, district=self._text(cells, "district") or district,
-            phone=", ".join(one for value in phone_cells for one in _phones(value)), kind=kind,
+            at=cells.at,
+            name=name,
+            group=group,
+            district=self._text(cells, "district") or district,
+            phone=", ".join(phone for value in phone_cells for phone in _phones(value)),
+            kind=kind,
             email=", ".join(addresses) or email,
             **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
-        )  # fmt: skip
+        )
 
 
 def _field_of(heading: str) -> str | None:
     if re.match(r"\d+(?:ชื่อ|เบอร์|อีเมล|ตำแหน่ง|ภาคส่วน|อำเภอ$)", heading):  # a numbered question of an online form
         heading = heading.lstrip("0123456789")
-    return next((field for field, words in _HEADINGS.items() if re.fullmatch(words, heading)), None)
+    return next((field for field, pattern in _HEADINGS.items() if re.fullmatch(pattern, heading)), None)
 
 
 def _general_field_of(heading: str) -> str | None:
@@ -245,24 +260,31 @@ def _is_numbered(row: Row) -> bool:
 def _detect(sheet: Sheet) -> list[Table]:
     """Find the tables. รายชื่อ heads the organisations only if no other column does and it does not list people."""
     tables = _tables(sheet, _field_of)
-    general = [one for one in _tables(sheet, _general_field_of) if not _lists_people(one)]
+    general = [table for table in _tables(sheet, _general_field_of) if not _lists_people(table)]
     if tables and general and general[0].header_rows[-1] >= tables[0].header_rows[-1]:
         return tables
     return general or tables
 
 
 def _tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
-    """A group heading such as ส่วนราชการ also names a column, so only the first lone one counts."""
+    """Find a sheet's tables by their headings.
+
+    A group heading such as ส่วนราชการ looks like a column heading, so only the first lone heading starts a table.
+    """
     tables = find_tables(sheet, field_of, lambda fields: _is_enough(fields) and len(fields) > 1, _is_numbered)
     if tables:
         return tables
-    alone = (one.header_rows for one in find_tables(sheet, field_of, _is_enough, _is_numbered)[:1])
-    return [table_below(sheet, field_of, range(rows[0], rows[-1] + 1)) for rows in alone]
+    lone_headings = (table.header_rows for table in find_tables(sheet, field_of, _is_enough, _is_numbered)[:1])
+    return [table_below(sheet, field_of, range(rows[0], rows[-1] + 1)) for rows in lone_headings]
 
 
 def _lists_people(table: Table) -> bool:
     names = [
-        shown(one) for at in table.of_field("name") for row in table.rows for one in row.values[at : at + 1] if one
+        shown(cell)
+        for index in table.of_field("name")
+        for row in table.rows
+        for cell in row.values[index : index + 1]
+        if cell
     ]
     return 2 * sum(bool(title and " " in rest) for title, rest in map(split_title, names)) > len(names)
 

@@ -47,13 +47,13 @@ def find_opinions(
     limit: int,
     translate: Translate | None,
 ) -> list[FoundOpinion]:
-    """Return the opinions that match in the form in which the user reads them."""
-    registers = [plan for plan in plans if plan.reader is not Reader.PARTNER]
-    with_held = [str(plan.id) for plan in registers if reads_held_opinions(actor.capacity, plan)]
+    """Return the opinions that match the terms after they are masked for this user."""
+    staff_plans = [plan for plan in plans if plan.reader is not Reader.PARTNER]
+    with_held = [str(plan.id) for plan in staff_plans if reads_held_opinions(actor.capacity, plan)]
     is_readable = (SearchEntry.kind == OpinionState.IN) | (SearchEntry.scope + "").in_(with_held)
-    hits = find_entries(session, terms, "opinion", [plan.id for plan in registers], is_readable, limit=limit)
-    others = {plan.id: plan for plan in plans if plan.reader is Reader.PARTNER}
-    masked = islice(_as_partner(session, terms, others, actor.groups, translate), limit - len(hits))
+    hits = find_entries(session, terms, "opinion", [plan.id for plan in staff_plans], is_readable, limit=limit)
+    partner_plans = {plan.id: plan for plan in plans if plan.reader is Reader.PARTNER}
+    masked = islice(_as_partner(session, terms, partner_plans, actor.groups, translate), limit - len(hits))
     return [*(FoundOpinion(hit.record) for hit in hits), *masked]
 
 
@@ -76,20 +76,20 @@ def _as_partner(
         .order_by(Opinion.id.desc())
     )
     pattern_of = cache(lambda plan_id: known_names(names_on_record(session, plan_id)))
-    for opinion, plan_id, is_spoken in session.execute(opinions).all():
-        profile = replace(STAFF if is_spoken else PUBLIC, known_names=pattern_of(plan_id))
+    for opinion, plan_id, is_from_task in session.execute(opinions).all():
+        profile = replace(STAFF if is_from_task else PUBLIC, known_names=pattern_of(plan_id))
         text = opinion_text(opinion)
         visible = " ".join(piece for piece, kind in profile.pieces(text) if not kind)
         if translate:
             visible += f" {translate(visible)}"
         if terms.are_in(normalised(f"{visible} {unit_keywords(plans[plan_id].unit)}")):
-            yield FoundOpinion(opinion.id, profile.mask(text), is_assigned=not is_spoken)
+            yield FoundOpinion(opinion.id, profile.mask(text), is_assigned=not is_from_task)
 
 
 def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
     opinions = select(Opinion, Document.id, Document.unit).select_from(Opinion).join(Consultation).join(Document)
-    is_kept = Opinion.state.not_in((OpinionState.WITHDRAWN, OpinionState.WITHHELD))
-    for opinion, plan_id, unit in read.session.execute(opinions.where(Opinion.id.in_(changes), is_kept)):
+    is_indexed = Opinion.state.not_in((OpinionState.WITHDRAWN, OpinionState.WITHHELD))
+    for opinion, plan_id, unit in read.session.execute(opinions.where(Opinion.id.in_(changes), is_indexed)):
         yield Entry(
             record=opinion.id,
             category="opinion",

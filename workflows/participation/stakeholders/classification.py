@@ -33,23 +33,23 @@ KINDS: Final = {
     "community": "ชุมชน|communit",
     "other": "^อื่น ?ๆ$|^other$",
 }
-"""Whom an organisation speaks for, with the words that indicate it. A kind never describes a person."""
+"""The groups that an organisation can represent, each with its keywords. A kind never describes a person."""
 PUBLIC_SECTORS: Final = ("central", "regional", "local", "state")
 _TAMBON_DIGITS: Final = 6
 
 
 def kind_in(text: str) -> str:
     """Return the kind that a text indicates, or an empty string."""
-    return next((kind for kind, words in KINDS.items() if re.search(words, text, re.IGNORECASE)), "")
+    return next((kind for kind, pattern in KINDS.items() if re.search(pattern, text, re.IGNORECASE)), "")
 
 
 def sector_of(name: str, province: str) -> str:
     """Return the sector that a name indicates, or an empty string."""
-    words = read_office(name, province)
-    if words.kind is UnitKind.AGENCY and SECTOR_WORDS.meant(words.name) == "state":
+    office_name = read_office(name, province)
+    if office_name.kind is UnitKind.AGENCY and SECTOR_WORDS.meant(office_name.name) == "state":
         return "state"
-    if words.kind and words.kind in SECTORS:
-        return SECTORS[words.kind]
+    if office_name.kind and office_name.kind in SECTORS:
+        return SECTORS[office_name.kind]
     return "civil" if name.startswith(("กลุ่ม", "สภา", "สหกรณ์")) and kind_in(name) else ""
 
 
@@ -63,7 +63,7 @@ def unit_kind(name: str, sector: str, province: str) -> UnitKind:
 
 
 def is_unique(name: str, province: str) -> bool:
-    """Tell whether a name states its own place, so that no other district can have a namesake."""
+    """Return whether a name includes its own place, so that no other district can have a namesake."""
     name = in_full(name)
     if local := re.match("องค์การบริหารส่วน(ตำบล.+)", name):
         return len(_areas(province).in_text(local[1]).area or "") == _TAMBON_DIGITS
@@ -82,15 +82,15 @@ def _areas(province: str) -> Areas:
 @cache
 def district_names(province: str) -> dict[str, str]:
     """Return the Thai names of a province's districts by code, without the word for district."""
-    return {one.code: one.name_th.removeprefix("ที่ว่าการอำเภอ") for one in districts_of(province)}
+    return {district.code: district.name_th.removeprefix("ที่ว่าการอำเภอ") for district in districts_of(province)}
 
 
 def district_named(text: str, province: str) -> str:
-    """Return the code of the district that a text names and nothing else, or an empty string."""
+    """Return the code of a district if the whole text is its name, or else an empty string."""
     name = re.sub(r"^(?:อำเภอ|อ\.)|\s", "", tidy(text))
     if name in {"เมือง", "เมืองฯ"}:
         name = f"เมือง{provinces()[province].name_th}"
-    return next((code for code, known in district_names(province).items() if known == name), "")
+    return next((code for code, district_name in district_names(province).items() if district_name == name), "")
 
 
 def district_in(text: str, province: str) -> str:

@@ -29,21 +29,21 @@ from workflows.participation.stakeholders.register import CONTACT_FIELDS, Regist
 def find_or_add(uow: UnitOfWork, unit: str, name: str, *, sector: str = "", **details: str) -> Stakeholder:
     """Return the organisation with this name in any spelling, or add it with these details."""
     access_of(uow).require_write(unit)
-    homes, name = provinces_of(uow.session, unit, uow.now), tidy(name)
-    validate({"name": name}, homes[0])
-    for province in homes:
+    provinces, name = provinces_of(uow.session, unit, uow.now), tidy(name)
+    validate({"name": name}, provinces[0])
+    for province in provinces:
         register = Register(uow.session, province, lock=True)
-        if found := register.matches(name):
-            return register.entry(found[0])
-    return add(uow, unit, {"name": name, "sector": sector or sector_of(name, homes[0]) or "civil", **details})
+        if offices := register.matches(name):
+            return register.entry(offices[0])
+    return add(uow, unit, {"name": name, "sector": sector or sector_of(name, provinces[0]) or "civil", **details})
 
 
 def add(uow: UnitOfWork, unit: str, values: Mapping[str, str]) -> Stakeholder:
     """Add an organisation, or list a removed one again. In a cluster, the district decides its province."""
     access_of(uow).require_write(unit)
     values = {field: tidy(value) for field, value in {"name": "", "sector": "", **values}.items()}
-    homes = provinces_of(uow.session, unit, uow.now)
-    province = next((one for one in homes if values.get("district", "").startswith(one)), homes[0])
+    provinces = provinces_of(uow.session, unit, uow.now)
+    province = next((code for code in provinces if values.get("district", "").startswith(code)), provinces[0])
     validate(values, province)
     register = Register(uow.session, province, lock=True)
     office = next(iter(register.matches(values["name"])), None)
@@ -86,9 +86,15 @@ def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, sh
         if namesakes := [other for other in register.matches(name) if other is not office]:
             raise StakeholderExists(field="name", name=namesakes[0].name_th)
         correct_office(
-            uow.session, code, name_th=name, name_en="" if office.name_en == office.name_th else office.name_en,
-            sector=office.sector, owes_data=office.owes_data, actor=uow.actor, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            code,
+            name_th=name,
+            name_en="" if office.name_en == office.name_th else office.name_en,
+            sector=office.sector,
+            owes_data=office.owes_data,
+            actor=uow.actor,
+            now=uow.now,
+        )
         announce_offices(uow, register.province)
     register.write(uow, office, values)
 
@@ -108,7 +114,7 @@ def version(entry: Stakeholder) -> str:
 
 
 def may_rename(session: Session, entry: Stakeholder) -> bool:
-    """Tell whether the register controls a name: it added the office, and nobody has ever worked there."""
+    """Return whether the register may rename an office: it added the office, and nobody has ever worked there."""
     staff = select(Holding.id).join(Position).where(Position.unit == entry.code).limit(1)
     return bool(entry.added_for) and session.scalar(staff) is None
 

@@ -1,4 +1,7 @@
-"""Finds who is missing from a consultation, against section 53/1, the quotas and the previous plan's consultation."""
+"""Finds who is missing from a consultation's invitees.
+
+The list is compared with the requirements of section 53/1, the quotas and the previous plan's consultation.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ _RENAMED: Final = select(Correction.unit, Correction.before).where(
 
 
 class Count(NamedTuple):
-    """The invitees of one sector or kind."""
+    """The numbers of invitees and registered organisations of one sector or kind."""
 
     key: str
     invited: int
@@ -44,32 +47,32 @@ class Count(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Coverage:
-    """How complete a list of invitees is. None of this blocks a consultation."""
+    """The gaps in a list of invitees. None of them blocks a consultation."""
 
     counts: Sequence[Count]
     empty_sectors: Sequence[str]
     required: Sequence[str]  # the public bodies in the register that are not invited
-    districts: Sequence[str]  # those from which nobody is invited
+    districts: Sequence[str]  # the districts from which nobody is invited
     previous_year: int | None
     dropped: Sequence[str]  # invited last time, but not now
 
     @property
     def below_quota(self) -> list[Count]:
         """The sectors and kinds with too few invitees, except for sectors that have none."""
-        return [one for one in self.counts if one.invited < one.minimum and one.key not in self.empty_sectors]
+        return [count for count in self.counts if count.invited < count.minimum and count.key not in self.empty_sectors]
 
 
 class Names:
-    """Resolves the names on an invitation list, including other spellings and former names."""
+    """A matcher from the names on an invitation list to register entries, including variant and former names."""
 
     def __init__(self, session: Session, unit: str, at: dt.datetime) -> None:
         self.unit, self.provinces = unit, provinces_of(session, unit, at)
         self._keys: dict[str, str] = {}
         self.entries = stakeholders(session, unit, at)
-        codes = {one.code: one for one in self.entries}
+        codes = {entry.code: entry for entry in self.entries}
         renamed = session.execute(_RENAMED, {"units": list(codes)})
-        self._by_key = {self._key(one.before): codes[one.unit or ""] for one in renamed}
-        self._by_key |= {self._key(one.name): one for one in self.entries}
+        self._by_key = {self._key(correction.before): codes[correction.unit or ""] for correction in renamed}
+        self._by_key |= {self._key(entry.name): entry for entry in self.entries}
 
     def find(self, name: str) -> Stakeholder | None:
         """Return the entry with a name."""
@@ -80,7 +83,7 @@ class Names:
         return entry.code if (entry := self.find(name)) else self._key(name)
 
     def tally(self, invited: Mapping[str, str]) -> Counter[str]:
-        """Count invitees, given as sectors by name, by sector, kind and district."""
+        """Count the invitees by sector, kind and district. `invited` maps each name to its sector."""
         counts: Counter[str] = Counter()
         for name in {self.identity(name): name for name in invited}.values():
             sector = invited[name]
@@ -104,23 +107,31 @@ def previous_consultation(session: Session, consultation: Consultation) -> Consu
         plan.id: cycle.fiscal_year for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year < year
     }
     records = (record for records in ROUNDS.of_each(session, earlier).values() for record in records)
-    held = (record.consultation for record in records if record.consultation.held_on and record.invited_at)
-    return max(held, key=lambda round_: (earlier[round_.document_id], round_.id), default=None)
+    held_rounds = (record.consultation for record in records if record.consultation.held_on and record.invited_at)
+    return max(held_rounds, key=lambda round_: (earlier[round_.document_id], round_.id), default=None)
 
 
 def coverage_of(session: Session, names: Names, invited: Mapping[str, str], previous: Consultation | None) -> Coverage:
-    """Check invitees, given as sectors by name. Only a province must invite every public body."""
-    earlier = {one.name: one.sector for one in INVITATIONS.of(session, previous.id)} if previous else {}
-    now, before = names.tally(invited), names.tally(earlier)
-    registered = names.tally({one.name: one.sector for one in names.entries})
+    """Return the gaps in a list of invitees, which maps names to sectors.
+
+    Only a province must invite every public body.
+    """
+    earlier = (
+        {invitation.name: invitation.sector for invitation in INVITATIONS.of(session, previous.id)} if previous else {}
+    )
+    current_counts, previous_counts = names.tally(invited), names.tally(earlier)
+    registered = names.tally({entry.name: entry.sector for entry in names.entries})
     quotas, present = quotas_of(session, names.unit), set(map(names.identity, invited))
-    counts = (Count(key, now[key], registered[key], quotas.get(key, 0), before[key]) for key in (*Sector, *KINDS))
-    public = (one.name for one in names.entries if one.sector in PUBLIC_SECTORS and one.province == names.unit)
+    counts = (
+        Count(key, current_counts[key], registered[key], quotas.get(key, 0), previous_counts[key])
+        for key in (*Sector, *KINDS)
+    )
+    public = (entry.name for entry in names.entries if entry.sector in PUBLIC_SECTORS and entry.province == names.unit)
     return Coverage(
-        counts=[one for one in counts if any(one[1:]) or one.key in PUBLIC_SECTORS],
+        counts=[count for count in counts if any(count[1:]) or count.key in PUBLIC_SECTORS],
         empty_sectors=uninvited(set(invited.values())),
         required=[name for name in public if names.identity(name) not in present],
-        districts=[name for code, name in district_names(names.unit).items() if not now[code]],
+        districts=[name for code, name in district_names(names.unit).items() if not current_counts[code]],
         previous_year=_year_of(session, previous) if previous else None,
         dropped=[name for name in earlier if names.identity(name) not in present],
     )

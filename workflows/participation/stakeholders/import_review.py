@@ -26,7 +26,7 @@ STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
 
 @dataclass(slots=True)
 class ReviewedRow:
-    """What an import does with one row. For an existing entry, `values` holds only the changes."""
+    """The outcome of importing one row. For an existing entry, `values` holds only the changes."""
 
     at: Place
     name: str
@@ -36,23 +36,23 @@ class ReviewedRow:
 
 
 class Review:
-    """The result of each row. An empty cell never erases a value, and the first of repeated rows counts."""
+    """The outcome of each row. An empty cell never erases a value, and only the first of repeated rows counts."""
 
     def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
         self._register, self._province = register, register.province
         self._aliases = register.aliases()
         self.findings: list[Finding] = []
         self._seen: set[str] = set()
-        named = [(line, self._name(line.name), self._values(line)) for line in lines]
+        parsed_rows = [(line, self._name(line.name), self._values(line)) for line in lines]
         self._districts: dict[str, dict[str, None]] = defaultdict(dict)
-        for _, name, values in named:
+        for _, name, values in parsed_rows:
             if district := values.get("district") or register.district_of(name):
-                known = self._districts[key_of(name, self._province)]
-                if known and classification.is_unique(name, self._province):
-                    values["district"] = next(iter(known))
+                districts = self._districts[key_of(name, self._province)]
+                if districts and classification.is_unique(name, self._province):
+                    values["district"] = next(iter(districts))
                 else:
-                    known[district] = None
-        self.rows = [self._row(*one) for one in named]
+                    districts[district] = None
+        self.rows = [self._row(*parsed_row) for parsed_row in parsed_rows]
         self.counts = Counter(row.status for row in self.rows)
         self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
 
@@ -74,8 +74,8 @@ class Review:
             if same_as.get(index) in offices
         ]
 
-    def _name(self, typed: str) -> str:
-        name = typed[:301]
+    def _name(self, raw_name: str) -> str:
+        name = raw_name[:301]
         if self._register.matches(name):
             return name
         name = without_head_title(name)
@@ -90,8 +90,10 @@ class Review:
             "sector": SECTORS.meant(line.sector) or line.sector,
             "kind": "" if SECTORS.named(line.kind) else classification.kind_in(line.kind) or line.kind,
             "district": district or ("" if is_whole_province else line.district),
-            "contact": line.contact, "phone": line.phone, "email": line.email,
-        }  # fmt: skip
+            "contact": line.contact,
+            "phone": line.phone,
+            "email": line.email,
+        }
         for field, value in values.items():
             if value and not self._is_valid(field, value):
                 self.findings.append(Finding(code=Code.UNREADABLE, at=line.at, field=field, text=value[:80]))
@@ -105,9 +107,9 @@ class Review:
             return False
         return True
 
-    def _sector(self, line: StakeholderLine, name: str, present: str) -> str:
-        """Prefer the file's word, unless it only says "government" or names several sectors."""
-        derived = present or classification.sector_of(name, self._province)
+    def _sector(self, line: StakeholderLine, name: str, current_sector: str) -> str:
+        """Return a row's sector. The file's value is preferred, unless it only says "government" or names several."""
+        derived = current_sector or classification.sector_of(name, self._province)
         for text in (line.sector, line.kind if SECTORS.named(line.kind) else "", line.group):
             if stated := SECTORS.meant(text):
                 is_vague = stated == "regional" and "ภูมิภาค" not in text and derived in classification.PUBLIC_SECTORS
@@ -119,27 +121,32 @@ class Review:
     def _row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
         if not self._is_valid("name", name):
             return ReviewedRow(line.at, name, "invalid", {})
-        key, named = key_of(name, self._province), self._register.district_of(name)
-        first = next(iter(self._districts[key]), "")
-        district = values.get("district") or named or first
-        found = self._register.matches(name, district)
-        if district != first:  # An entry without a district can stand for only one of several namesakes.
-            found = [
-                one for one in found if self._register.entry(one).district or self._register.district_of(one.name_th)
+        key, district_in_name = key_of(name, self._province), self._register.district_of(name)
+        first_district = next(iter(self._districts[key]), "")
+        district = values.get("district") or district_in_name or first_district
+        offices = self._register.matches(name, district)
+        # An entry without a district can match only the first of several namesakes.
+        if district != first_district:
+            offices = [
+                office
+                for office in offices
+                if self._register.entry(office).district or self._register.district_of(office.name_th)
             ]
         namesakes = self._register.matches(name)
-        if not found and len(self._districts[key]) == 1:  # Only local governments and groups share their names.
+        if not offices and len(self._districts[key]) == 1:  # Only local governments and groups share their names.
             is_unique = bool(namesakes) and classification.is_unique(name, self._province)
-            found = [one for one in namesakes if is_unique or one.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)]
-        if len(found) > 1 or (found and found[0].closed_at):
-            return ReviewedRow(line.at, name, "closed" if found[0].closed_at else "ambiguous", {})
-        if not found and read_office(name, self._province).kind is UnitKind.PROVINCE:
+            offices = [
+                office for office in namesakes if is_unique or office.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)
+            ]
+        if len(offices) > 1 or (offices and offices[0].closed_at):
+            return ReviewedRow(line.at, name, "closed" if offices[0].closed_at else "ambiguous", {})
+        if not offices and read_office(name, self._province).kind is UnitKind.PROVINCE:
             return ReviewedRow(line.at, name, "own_office", {})
-        identity = found[0].code if found else f"{key}/{district}"
+        identity = offices[0].code if offices else f"{key}/{district}"
         if identity in self._seen:
             return ReviewedRow(line.at, name, "repeated", {})
         self._seen.add(identity)
-        entry = self._register.entry(found[0]) if found else None
+        entry = self._register.entry(offices[0]) if offices else None
         values = values | {"sector": self._sector(line, name, entry.sector if entry else "")}
         if entry:
             values = {field: value for field, value in values.items() if value != getattr(entry, field)}
@@ -149,6 +156,6 @@ class Review:
             )
         if district:
             values["district"] = district
-        if district and not named and (namesakes or len(self._districts[key]) > 1):
+        if district and not district_in_name and (namesakes or len(self._districts[key]) > 1):
             name = self._register.with_district(name, district)
         return ReviewedRow(line.at, name, "new" if values["sector"] else "no_sector", values)

@@ -29,7 +29,7 @@ MAX_ROWS: Final = 1_000
 
 @dataclass(frozen=True, slots=True)
 class ListFile:
-    """What an import stores of a file."""
+    """The rows and findings that an import stores from a file."""
 
     lines: Sequence[StakeholderLine]
     findings: Sequence[Finding]
@@ -46,7 +46,7 @@ class WrittenEntry:
 
 @dataclass(frozen=True, slots=True)
 class ListRecord:
-    """What an import has written."""
+    """The entries and aliases that an import has written, which are needed to undo it."""
 
     entries: Sequence[WrittenEntry]
     aliases: Sequence[tuple[str, str]] = ()  # an office's code, and the key of its other name
@@ -59,9 +59,9 @@ class ListReader(TableReader):
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
-        found = read_stakeholders(opened, choices)
-        content = dump(ListFile(found.lines, found.findings))
-        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+        reading = read_stakeholders(opened, choices)
+        content = dump(ListFile(reading.lines, reading.findings))
+        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
@@ -74,7 +74,7 @@ def file_of(stored: StoredImport) -> ListFile:
 
 
 def locked_register(uow: UnitOfWork, province: str) -> Register:
-    """Check that the actor keeps a province's register, and lock it."""
+    """Check that the actor may edit a province's register, and lock it."""
     access_of(uow).require_write(province)
     return Register(uow.session, province, lock=True)
 
@@ -108,12 +108,14 @@ def apply_list(
                 office, before = register.add(uow, row.name, values["sector"], added_for=stored.scope), {}
             register.write(uow, office, values, reason=stored.name)
             written.append(WrittenEntry(office.code, version(register.entry(office)), before))
-    changed = sum(bool(one.before) for one in written)
+    changed = sum(bool(entry.before) for entry in written)
     rejected = [line for line, row in zip(file.lines, review.rows, strict=True) if row.status in REJECTED]
     mark_applied(
-        stored, outcome={"new": len(written) - changed, "changed": changed}, now=uow.now,
+        stored,
+        outcome={"new": len(written) - changed, "changed": changed},
+        now=uow.now,
         rejected=dump(ListFile(rejected, [*file.findings, *review.findings])),
-        item_keys=[*(one.code for one in written), *(row.entry.code for row in review.rows if row.entry)],
-    )  # fmt: skip
+        item_keys=[*(entry.code for entry in written), *(row.entry.code for row in review.rows if row.entry)],
+    )
     stored.undo = dump(ListRecord(written, aliases))
     announce_offices(uow, stored.scope)

@@ -1,4 +1,4 @@
-"""What the stakeholder register adds to the offices."""
+"""The tables that the stakeholder register adds to the organisation's offices."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.core.database.columns import Txt
 
 
 class Profile(Base):
-    """Further details of an office. Its name and sector stay in `org_unit`, and it needs no row here."""
+    """Optional further details of an office. Its name and sector stay in `org_unit`."""
 
     __tablename__ = "stakeholder_profile"
 
@@ -25,7 +25,7 @@ class Profile(Base):
 
 
 class Quota(Base):
-    """The least number of invitees that a province or cluster wants from a sector or kind."""
+    """The minimum number of invitees that a province or cluster wants from a sector or kind."""
 
     __tablename__ = "stakeholder_quota"
 

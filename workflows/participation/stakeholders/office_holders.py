@@ -1,4 +1,4 @@
-"""Finds in the staff and stakeholder registers who can hold a seat or chair a meeting."""
+"""Finds the people in the staff and stakeholder registers who can hold a seat or chair a meeting."""
 
 from __future__ import annotations
 
@@ -33,19 +33,19 @@ class Post:
 
 
 def posts_at(session: Session, unit: str, at: dt.datetime) -> list[Post]:
-    """Return the posts of a province or cluster, with its head first. Acting for a post is not holding it."""
+    """Return the posts of a province or cluster, with its head first. Acting officials do not count as holders."""
     positions = [group(role, unit) for role in _CLUSTER_ROLES if unit in clusters()]
     positions += [group(role, province) for province in provinces_of(session, unit, at) for role in _PROVINCE_ROLES]
     offices = stakeholders(session, unit, at)
-    desks = {group(role, office.code): office.code for office in offices for role in _OFFICE_ROLES}
+    office_by_position = {group(role, office.code): office.code for office in offices for role in _OFFICE_ROLES}
     names: defaultdict[str, list[str]] = defaultdict(list)
-    for holder in holders_of_any(session, [*positions, *desks], at):
+    for holder in holders_of_any(session, [*positions, *office_by_position], at):
         if holder.order is None:
-            names[desks.get(holder.position, holder.position)].append(holder.name)
+            names[office_by_position.get(holder.position, holder.position)].append(holder.name)
     posts = []
     for position, title in position_titles(session, positions).items():
-        role, home = split_group(position)
-        short_title = ROLES[role].name_th if home == unit else title
+        role, position_unit = split_group(position)
+        short_title = ROLES[role].name_th if position_unit == unit else title
         posts.append(Post(position, title, short_title, tuple(names[position]), ROLES[role].sole))
     for office in offices:
         people = (office.contact,) if office.contact else tuple(names[office.code])

@@ -1,4 +1,4 @@
-"""Words the minutes of a committee meeting, in Thai."""
+"""Builds the minutes of a committee meeting in Thai."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def minutes(session: Session, meeting: Meeting, today: dt.date, minutes_format: 
 
 
 def introduction(item: Item, minutes_format: MinutesFormat) -> Iterator[str]:
-    """Yield an item's summary and the edition that the committee has before it."""
+    """Yield an item's summary and the edition that was presented to the committee."""
     yield from filter(None, item.summary.splitlines())
     for shown in read_shown(item.shown):
         yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {minutes_format.codes.get(shown.hash, shown.hash[:CODE])}"
@@ -68,9 +68,9 @@ def _agenda(meeting: Meeting, minutes_format: MinutesFormat) -> Iterator[Block]:
 def _attendance(meeting: Meeting) -> Iterator[Block]:
     columns = [Column("ที่", 6), Column("ตำแหน่ง", 40), Column("ชื่อ", 30), Column("หมายเหตุ", 24)]
     for heading, absent in (("ผู้มาประชุม", False), ("ผู้ไม่มาประชุม", True)):
-        if members := [one for one in meeting.members if (one.presence == Presence.ABSENT) == absent]:
+        if members := [member for member in meeting.members if (member.presence == Presence.ABSENT) == absent]:
             yield Heading(heading)
-            yield Grid(columns, [[number, *_member(meeting, one)] for number, one in enumerate(members, 1)])
+            yield Grid(columns, [[number, *_member(meeting, member)] for number, member in enumerate(members, 1)])
     if meeting.guests:
         yield Heading("ผู้เข้าร่วมประชุม")
         yield from filter(None, meeting.guests.splitlines())
@@ -86,9 +86,9 @@ def _member(meeting: Meeting, member: Member) -> list[str]:
 
 
 def _proceedings(meeting: Meeting, item: Item) -> Iterator[str]:
-    labels = {one.seat: one.label for one in meeting.members}
+    labels = {member.seat: member.label for member in meeting.members}
     if item.recused:
-        yield f"กรรมการที่มีส่วนได้เสียและไม่ร่วมพิจารณา: {', '.join(labels[one] for one in item.recused)}"
+        yield f"กรรมการที่มีส่วนได้เสียและไม่ร่วมพิจารณา: {', '.join(labels[seat] for seat in item.recused)}"
     if item.chair not in {0, meeting.chair}:
         yield f"ประธานในวาระนี้: {labels[item.chair]}"
     yield _quorum(meeting.quorum(item))

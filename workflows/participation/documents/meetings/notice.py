@@ -23,22 +23,25 @@ from workflows.plans.documents.rendering.style import Style
 
 
 def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
-    """Return the notice with the agenda, or that of a cancellation. The registry adds the running number."""
+    """Return a meeting's notice with its agenda, or the notice of its cancellation.
+
+    The office's registry adds the letter's running number.
+    """
     session, unit, is_cancelled = read.session, meeting.unit, meeting.stage == Stage.CANCELLED
     ended_at = read.instances.get(meeting.instance_id).ended_at
-    at, year = ended_at or read.now, fiscal_year(meeting.day)
-    dated = day_of(at) if is_cancelled else meeting.called_on
-    head = unit_letterhead(session, unit, at)
-    signer, post = signatory(read, head_of(unit), head, at)
-    said: Said = {
+    as_of, year = ended_at or read.now, fiscal_year(meeting.day)
+    dated = day_of(as_of) if is_cancelled else meeting.called_on
+    letterhead = unit_letterhead(session, unit, as_of)
+    signer, post = signatory(read, head_of(unit), letterhead, as_of)
+    placeholders: Said = {
         "เจ้าของแผน": get_unit(session, unit).name_th,
         "ปีงบประมาณ": str(year),
         "คณะกรรมการ": BODIES[split_group(secretary_of(unit))[0]],
-        "เลขที่": number_of("", head.prefix, is_circular=True),
+        "เลขที่": number_of("", letterhead.prefix, is_circular=True),
         "วันที่": day_words(dated),
-        "ส่วนราชการ": head.address,
-        "เจ้าของเรื่อง": head.owner,
-        "ติดต่อ": head.contact,
+        "ส่วนราชการ": letterhead.address,
+        "เจ้าของเรื่อง": letterhead.owner,
+        "ติดต่อ": letterhead.contact,
         "ผู้ลงนาม": signer,
         "ตำแหน่ง": post,
         "ครั้งที่": meeting.number,
@@ -51,16 +54,16 @@ def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
     }
     facts = Facts(
         kind=LetterKind.COMMITTEE_CANCELLATION if is_cancelled else LetterKind.COMMITTEE_NOTICE,
-        said=said,
+        said=placeholders,
         rows=[{"ลำดับ": number, "เรื่อง": title} for number, title in _agenda(meeting)],
-        day=dated or day_of(at),
+        day=dated or day_of(as_of),
         is_draft=meeting.stage == Stage.DRAFT,
-        emblem=head.emblem,
+        emblem=letterhead.emblem,
     )
-    return LetterOrder(facts, [style_in_force(session, unit, year), Style()], head.id)
+    return LetterOrder(facts, [style_in_force(session, unit, year), Style()], letterhead.id)
 
 
 def _agenda(meeting: Meeting) -> Iterator[tuple[str, str]]:
     for section, heading in HEADINGS.items():
         yield str(section), heading
-        yield from ((meeting.number_of(one), one.title) for one in meeting.items_in(section))
+        yield from ((meeting.number_of(item), item.title) for item in meeting.items_in(section))

@@ -39,7 +39,10 @@ MAX_PAGES: Final = 5000
 
 @dataclass(frozen=True, slots=True)
 class Enclosure:
-    """A document whose PDF is made after the database session has closed. `load` returns nothing if it has none."""
+    """A document in a pack, whose PDF is loaded after the database session has closed.
+
+    `load` returns empty bytes if the document has no PDF.
+    """
 
     name: str
     load: Callable[[], bytes]
@@ -64,8 +67,8 @@ def edition_documents(
         edition = get_edition(session, document, shown.edition)
         for file in (*files_of(session, edition), *kept_with(session, document)):
             if file.role == FileRole.CONTENT:
-                kept = kept_book(session, file, BookFormat.PDF) if edition.state != EditionState.DRAFT else None
-                load = partial(bytes, kept) if kept else _printer(session, file, store, site, now)
+                stored_book = kept_book(session, file, BookFormat.PDF) if edition.state != EditionState.DRAFT else None
+                load = partial(bytes, stored_book) if stored_book else _printer(session, file, store, site, now)
                 yield Enclosure(document.title, load)
             elif file.role not in NAMING_PEOPLE and not file.withheld:
                 fits = file.media_type == "application/pdf" and file.size <= MAX_BYTES
@@ -73,7 +76,7 @@ def edition_documents(
 
 
 def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
-    """Return the pack, and the names of the documents that are no readable PDF or exceed its limits."""
+    """Return the pack, and the names of the documents that were omitted as unreadable or too large."""
     from pypdf import PdfWriter
 
     from workflows.participation.documents.meetings.page_numbers import number_pages
@@ -83,14 +86,14 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
     for done, section in enumerate(sections):
         progress.report(done, len(sections))
         start, lines = len(writer.pages), []
-        for enclosure in section.enclosures:
-            body = enclosure.load()
+        for document in section.enclosures:
+            body = document.load()
             if size + len(body) <= MAX_BYTES and (pages := _append(writer, body)):
                 size += len(body)
-                lines.append(f"เอกสารแนบ: {enclosure.name} ({pages} หน้า)")
+                lines.append(f"เอกสารแนบ: {document.name} ({pages} หน้า)")
             else:
-                omitted.append(enclosure.name)
-                lines.append(f"เอกสารที่ส่งแยกต่างหาก: {enclosure.name}")
+                omitted.append(document.name)
+                lines.append(f"เอกสารที่ส่งแยกต่างหาก: {document.name}")
         report = replace(section.cover, blocks=[*section.cover.blocks, *lines], numbered=False)
         cover = print_report(report_in_digits(report, section.style), "pdf", section.style)
         writer.merge(start, io.BytesIO(cover), import_outline=False)
@@ -146,7 +149,7 @@ def _stored(store: FileStore, sha256: str) -> bytes:
 
 
 def _printer(session: Session, file: PlanFile, store: FileStore, site: str, now: dt.datetime) -> Callable[[], bytes]:
-    """Return what prints content as a plan book, or as the official forms if it has no chapters."""
+    """Return a function that prints the content as a plan book, or as official forms if it has no chapters."""
     if FileRole.PLAN in stand_ins(session, [file]).get(file.id, ()):
         book = book_manuscript(session, file, site=site, now=now)
         return lambda: book.print_book(lambda _version, _error: None, files=store)[0][BookFormat.PDF]

@@ -35,12 +35,12 @@ def _corner(page: PageObject) -> str:
         (-1, 0, 0, -1, box.left, box.bottom),
         (0, -1, 1, 0, box.right, box.bottom),
     )
-    return " ".join(f"{one:.2f}" for one in matrices[int(page.rotation) // 90 % 4])
+    return " ".join(f"{number:.2f}" for number in matrices[int(page.rotation) // 90 % 4])
 
 
 def _child(parent: DictionaryObject, key: str) -> DictionaryObject:
-    if key in parent and isinstance(found := parent[key], DictionaryObject):
-        return found
+    if key in parent and isinstance(existing := parent[key], DictionaryObject):
+        return existing
     parent[NameObject(key)] = child = DictionaryObject()
     return child
 

@@ -1,4 +1,4 @@
-"""Groups that an agency answers: it has one task for all of them, however many opinions they hold."""
+"""Assigns groups of opinions to agencies to answer. Each agency has one task for all of its groups."""
 
 from __future__ import annotations
 
@@ -67,29 +67,31 @@ class GroupsUnanswered(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Owner:
-    """An office that has groups of a round."""
+    """An office to which groups of a round are assigned."""
 
     name: str
-    task: Task | None  # None: it has handed them in
+    task: Task | None  # None after the office has submitted its answers
     groups: int
     unanswered: int
 
 
 def owners_of(read: UnitOfWork, round_: Round) -> dict[str, Owner]:
-    """Return the offices that have groups, by position."""
-    given = (OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
-    counted = select(OpinionGroup.owner, func.count(), func.count().filter(WAITS)).where(*given)
+    """Return the offices to which groups are assigned, by position."""
+    conditions = (OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
+    counts = select(OpinionGroup.owner, func.count(), func.count().filter(WAITS)).where(*conditions)
     return {
         position: Owner(_name_of(read.session, position), _task_of(read, round_.id, position), groups, unanswered)
-        for position, groups, unanswered in read.session.execute(counted.group_by(OpinionGroup.owner)).all()
+        for position, groups, unanswered in read.session.execute(counts.group_by(OpinionGroup.owner)).all()
     }
 
 
 def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: dt.date, request: str = "") -> None:
-    """Give a group to an office; the day holds for all that it has. Raises also what `begin_work` raises.
+    """Assign a group to an office. The due date applies to all of that office's groups.
+
+    The errors of `begin_work` can also be raised.
 
     Raises:
-        GivingRefused: It is none of `offices_to_ask`, the day has passed, or the answers are closed.
+        GivingRefused: The position is not in `offices_to_ask`, the due date has passed, or the answers are closed.
     """
     begin_work(uow, round_)
     session, document = uow.session, round_.document
@@ -102,24 +104,29 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
         group.owner = position
         note(uow, round_, "given", count=0, text=_name_of(session, position), group_id=group.id)
         end_idle_tasks(uow, round_)
-    had = uow.tasks.get(task.id).variables if (task := _task_of(uow, round_.id, position)) else {}
-    earlier, new = str(had.get("request", "")), request and f"{STAFF.mask(group.topic)}: {request}"
-    notes = earlier if new in earlier else f"{earlier}\n{new}".strip()
-    asked = {"position": position, "due": due.isoformat(), "request": notes}
-    if asked.items() <= had.items():
+    current_variables = uow.tasks.get(task.id).variables if (task := _task_of(uow, round_.id, position)) else {}
+    earlier_notes, new_note = (
+        str(current_variables.get("request", "")),
+        request and f"{STAFF.mask(group.topic)}: {request}",
+    )
+    notes = earlier_notes if new_note in earlier_notes else f"{earlier_notes}\n{new_note}".strip()
+    request_variables = {"position": position, "due": due.isoformat(), "request": notes}
+    if request_variables.items() <= current_variables.items():
         return
-    if row := session.get(OpinionAssignment, (round_.id, position)):
-        _end(uow, row, _GIVEN_ANEW)
+    if old_assignment := session.get(OpinionAssignment, (round_.id, position)):
+        _end(uow, old_assignment, _GIVEN_ANEW)
     assignment = OpinionAssignment(consultation_id=round_.id, position=position)
-    variables = {"plan": document.plan_key, "round": round_.key, **asked}
+    variables = {"plan": document.plan_key, "round": round_.key, **request_variables}
     OFFICE_ANSWERS.start(uow, assignment, document.unit, _SUBJECT, variables)
 
 
 def take_back(uow: UnitOfWork, round_: Round, group_id: int, *, position: str | None = None) -> None:
-    """Return a group to the drafters, with any answer of the office. Raises also what `begin_work` raises.
+    """Return a group to the drafters, with any answer that the office has written.
+
+    The errors of `begin_work` can also be raised.
 
     Raises:
-        GroupChanged: The group is with another office than `position`.
+        GroupChanged: The group is assigned to an office other than `position`.
     """
     begin_work(uow, round_)
     group = get_group(uow.session, round_, group_id)
@@ -135,13 +142,13 @@ def end_idle_tasks(uow: UnitOfWork, round_: Round) -> None:
     """End the tasks of the offices that have no group any more."""
     uow.session.flush()
     owners = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
-    of_round = select(OpinionAssignment).filter_by(consultation_id=round_.id)
-    for row in uow.session.scalars(of_round.where(OpinionAssignment.position.not_in(owners))).all():
-        _end(uow, row, _TAKEN_BACK)
+    assignments = select(OpinionAssignment).filter_by(consultation_id=round_.id)
+    for assignment in uow.session.scalars(assignments.where(OpinionAssignment.position.not_in(owners))).all():
+        _end(uow, assignment, _TAKEN_BACK)
 
 
 def mark_stopped_rounds(session: Session, event: object, now: dt.datetime) -> None:
-    """Mark the offices' tasks of a consultation that is stopped (a listener of the engine)."""
+    """Mark a consultation's assignments as stopped when its instance is stopped. This is an engine listener."""
     if isinstance(event, engine.events.InstanceEnded) and event.state != InstanceState.COMPLETED:
         stopped = select(Consultation.id).where(Consultation.process_instance_id == int(event.instance_id))
         session.execute(
@@ -149,25 +156,30 @@ def mark_stopped_rounds(session: Session, event: object, now: dt.datetime) -> No
         )
 
 
-def _take_answers(acting: Acting, row: OpinionAssignment, event: engine.events.TaskCompleted) -> None:
-    """Take an office's answers in.
+def _take_answers(acting: Acting, assignment: OpinionAssignment, event: engine.events.TaskCompleted) -> None:
+    """Accept an office's answers, unassign its unanswered groups and notify the drafters.
 
     Raises:
-        GroupsUnanswered: The office leaves a group without answer, and does not say why.
+        GroupsUnanswered: The office leaves a group unanswered without returning it with a reason.
     """
     session = acting.session
-    round_, why = round_of(session, row.consultation_id), str(event.variables.get("comment") or "").strip()
-    own = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=row.position)
-    left = len(session.scalars(own.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
-    if left and not (why and event.variables.get("gives_back")):
-        raise GroupsUnanswered(count=left)
-    facts = {"office": _name_of(session, row.position), "reason": why, "round": round_.key, "left": str(left)}
-    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=row.run, now=acting.now)
+    round_, reason = round_of(session, assignment.consultation_id), str(event.variables.get("comment") or "").strip()
+    office_groups = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=assignment.position)
+    unanswered = len(session.scalars(office_groups.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
+    if unanswered and not (reason and event.variables.get("gives_back")):
+        raise GroupsUnanswered(count=unanswered)
+    facts = {
+        "office": _name_of(session, assignment.position),
+        "reason": reason,
+        "round": round_.key,
+        "left": str(unanswered),
+    }
+    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=assignment.run, now=acting.now)
 
 
-def _forget(acting: Acting, row: OpinionAssignment, event: engine.events.InstanceEnded) -> None:
-    if event.state == InstanceState.COMPLETED:  # whoever cancels the instance deletes the row
-        acting.session.delete(row)
+def _forget(acting: Acting, assignment: OpinionAssignment, event: engine.events.InstanceEnded) -> None:
+    if event.state == InstanceState.COMPLETED:  # The code that cancels an instance deletes the row itself.
+        acting.session.delete(assignment)
 
 
 OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
@@ -179,17 +191,20 @@ OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
 
 
 class TasksOfEndedRounds(TimedDuty):
-    """Due as soon as such a round has any (engine.Duty): the step that closes the answers cannot end other runs."""
+    """The scheduled job that ends the offices' tasks as soon as their round has ended.
+
+    A job is needed because the step that closes the answers cannot end other process instances.
+    """
 
     next_due = Prepared(select(func.min(_OVER_SINCE).label("due")).join_from(OpinionAssignment, Consultation))
 
     def run(self, uow: UnitOfWork) -> int:
-        """End a batch of them; returns how many."""
-        wanted = select(OpinionAssignment).join(Consultation).where(_OVER_SINCE.is_not(None)).limit(_BATCH)
-        rows = uow.session.scalars(wanted.with_for_update(of=OpinionAssignment, skip_locked=True)).all()
-        for row in rows:
-            _end(uow, row, _OVER)
-        return len(rows)
+        """End one batch of assignments, and return their number."""
+        query = select(OpinionAssignment).join(Consultation).where(_OVER_SINCE.is_not(None)).limit(_BATCH)
+        assignments = uow.session.scalars(query.with_for_update(of=OpinionAssignment, skip_locked=True)).all()
+        for assignment in assignments:
+            _end(uow, assignment, _OVER)
+        return len(assignments)
 
 
 def _name_of(session: Session, position: str) -> str:
@@ -197,11 +212,11 @@ def _name_of(session: Session, position: str) -> str:
 
 
 def _task_of(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
-    row = read.session.get(OpinionAssignment, (consultation_id, position))
-    return OFFICE_ANSWERS.open_task(read, row, ANSWER) if row else None
+    assignment = read.session.get(OpinionAssignment, (consultation_id, position))
+    return OFFICE_ANSWERS.open_task(read, assignment, ANSWER) if assignment else None
 
 
-def _end(uow: UnitOfWork, row: OpinionAssignment, reason: str) -> None:
-    OFFICE_ANSWERS.stop(uow, row, reason)
-    uow.session.delete(row)
+def _end(uow: UnitOfWork, assignment: OpinionAssignment, reason: str) -> None:
+    OFFICE_ANSWERS.stop(uow, assignment, reason)
+    uow.session.delete(assignment)
     uow.session.flush()

@@ -1,4 +1,4 @@
-"""The lines of an object that the public may read, and which of them differ between two editions."""
+"""Lists the public text of a content object as labelled lines, and compares them between editions."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from workflows.plans.content.objects.tree import Content
 
 BASELINE: Final = "ค่าฐาน"
 _PARAGRAPH: Final = "ข้อความ"
-_SIMILAR: Final = 0.8  # A new line that is this similar to a removed one counts as its return.
+_SIMILAR: Final = 0.8  # A new line that is this similar to a removed line counts as restoring it.
 
 Lines = Mapping[str, Sequence[str]]
 
 
 class Line(NamedTuple):
-    """What a line said before and says now; either is empty where it has come or gone."""
+    """The old and the new text of a line. `was` is empty for an added line, and `now` for a removed line."""
 
     label: str
     was: str
@@ -31,47 +31,60 @@ class Line(NamedTuple):
 
 
 def changed_lines(old: Content | None, new: Content | None, uid: str) -> list[Line]:
-    """Return what differs in an object, and in the parts of a project; blanks and kinds of digits are no change."""
+    """Return the changed lines of an object, including the parts of a project.
+
+    Differences in spacing, or between Thai and Arabic digits, are ignored.
+    """
     return differences(lines_of(old, uid), lines_of(new, uid))
 
 
-def differences(was: Lines, now: Lines) -> list[Line]:
+def differences(old: Lines, new: Lines) -> list[Line]:
     """Return the lines that differ between two versions of an object."""
-    found = []
-    for label in {**now, **was}:
-        before, after = was.get(label, []), now.get(label, [])
+    changes = []
+    for label in {**new, **old}:
+        before, after = old.get(label, []), new.get(label, [])
         compared = ([_normalised(one) for one in side] for side in (before, after))
         for tag, start, end, to_start, to_end in SequenceMatcher(None, next(compared), next(compared)).get_opcodes():
             if tag != "equal":
-                found += [
+                changes += [
                     Line(label, *pair) for pair in zip_longest(before[start:end], after[to_start:to_end], fillvalue="")
                 ]
-    return found
+    return changes
 
 
-def lost_lines(heard: Lines, promised: Lines, later: Lines) -> list[Line]:
-    """Return the changes from `promised` to `later` that undo or alter a change from `heard` to `promised`."""
-    promises = differences(heard, promised)
+def lost_lines(consulted: Lines, promised: Lines, later: Lines) -> list[Line]:
+    """Return the changes from `promised` to `later` that undo or alter a change from `consulted` to `promised`."""
+    promises = differences(consulted, promised)
 
-    def growth(label: str, text: str) -> int:
-        was, now = ([*map(_normalised, one.get(label, ()))].count(_normalised(text)) for one in (promised, later))
-        return now - was
+    def added_occurrences(label: str, text: str) -> int:
+        promised_count, later_count = (
+            [*map(_normalised, lines.get(label, ()))].count(_normalised(text)) for lines in (promised, later)
+        )
+        return later_count - promised_count
 
     def undoes(change: Line, promise: Line) -> bool:
-        if promise.now and _normalised(change.was) == _normalised(promise.now) and growth(change.label, change.was) < 0:
+        if (
+            promise.now
+            and _normalised(change.was) == _normalised(promise.now)
+            and added_occurrences(change.label, change.was) < 0
+        ):
             return True
-        if not (promise.was and change.now) or growth(change.label, change.now) <= 0:
+        if not (promise.was and change.now) or added_occurrences(change.label, change.now) <= 0:
             return False
         if promise.now or change.was:
             return _normalised(change.now) == _normalised(promise.was)
         return change.label not in promised or SequenceMatcher(None, promise.was, change.now).ratio() >= _SIMILAR
 
     changes = differences(promised, later)
-    return [one for one in changes if any(undoes(one, promise) for promise in promises if promise.label == one.label)]
+    return [
+        change
+        for change in changes
+        if any(undoes(change, promise) for promise in promises if promise.label == change.label)
+    ]
 
 
 def money_line(year: int, satang: int) -> Line:
-    """Return the line of a project's money in a year."""
+    """Return the line for a project's budget in one year."""
     return Line(f"งบประมาณปี {to_buddhist_year(year)}", "", format_thai_baht(satang) if satang else "")
 
 
@@ -80,17 +93,19 @@ def lines_of(content: Content | None, uid: str) -> Lines:
     if content is None or uid not in content.items:
         return {}
     body = content.items[uid].body
-    said = [("ชื่อ", body.called), *_facts(body), *((_PARAGRAPH, text) for text in passages_of(body))]
+    labelled_texts = [("ชื่อ", body.called), *_facts(body), *((_PARAGRAPH, text) for text in passages_of(body))]
     if isinstance(body, Project | Activity):
         years = (money_line(year, satang) for year, satang in content.money(uid).items())
-        said += [(one.label, one.now) for one in years if one.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
+        labelled_texts += [(line.label, line.now) for line in years if line.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
         for part in content.within(uid)[1:]:
             facts = (f"{label} {text}" for label, text in _facts(part.body) if text)
             satang = sum(content.money(part.uid).values())
-            whole = " · ".join(filter(None, [part.body.called, *facts, format_thai_baht(satang) if satang else ""]))
-            said.append(("กิจกรรม" if isinstance(part.body, Activity) else "ตัวชี้วัด", whole))
+            description = " · ".join(
+                filter(None, [part.body.called, *facts, format_thai_baht(satang) if satang else ""])
+            )
+            labelled_texts.append(("กิจกรรม" if isinstance(part.body, Activity) else "ตัวชี้วัด", description))
     lines: dict[str, list[str]] = {}
-    for label, text in said:
+    for label, text in labelled_texts:
         if text.strip():
             lines.setdefault(label, []).append(tidy(text))
     return lines
@@ -108,17 +123,17 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
         yield "กลุ่มเป้าหมาย", body.target_group
         yield (
             "ปีที่ดำเนินการ",
-            "–".join(str(to_buddhist_year(one)) for one in dict.fromkeys((body.first_year, body.last_year)) if one),
+            "–".join(str(to_buddhist_year(year)) for year in dict.fromkeys((body.first_year, body.last_year)) if year),
         )
     if isinstance(body, Project | Activity):
         yield "พื้นที่", places_in_words(body.places)
-        yield "หน่วยงาน", ", ".join(one.name for one in body.parties if one.name)
+        yield "หน่วยงาน", ", ".join(party.name for party in body.parties if party.name)
     elif isinstance(body, Need):
         yield "พื้นที่", places_in_words([body.place] if body.place else [])
         yield "ลำดับความเร่งด่วน", str(body.urgency or "")
     elif isinstance(body, Indicator):
         yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))
         yield BASELINE, format_trimmed(body.baseline.value) if body.baseline else ""
-        for one in body.values:
-            if one.target is not None:
-                yield f"ค่าเป้าหมายปี {to_buddhist_year(one.year)}", format_trimmed(one.target)
+        for yearly_value in body.values:
+            if yearly_value.target is not None:
+                yield f"ค่าเป้าหมายปี {to_buddhist_year(yearly_value.year)}", format_trimmed(yearly_value.target)

@@ -1,4 +1,7 @@
-"""Decides what has become of a published effect. Pages, files and the hand-over check all use `status_of`."""
+"""Checks whether a later edition still contains a change that a published answer promised.
+
+Such a change is called an effect. Pages, files and the check before submission all use `status_of`.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ from workflows.plans.states import EffectKind, ObservationState
 
 
 class Standing(StrEnum):
-    """What an edition proves about an effect."""
+    """The state of a promised change in a particular edition."""
 
     STANDS = "stands"
     REVERTED = "reverted"  # The object reads as it did in the consultation.
@@ -47,7 +50,9 @@ class Standing(StrEnum):
 _LOST: Final = frozenset({Standing.REVERTED, Standing.ALTERED, Standing.GONE, Standing.REINSTATED})
 _Finding = tuple[Standing, Sequence[Line]]
 # Sealed editions never change, and three large ones do not fit in the content cache. The weight is roughly in bytes.
-_findings: Final = Cache[tuple[object, ...], _Finding](4_000_000, weigh=lambda one: 500 + 2 * len(str(one[1])))
+_findings: Final = Cache[tuple[object, ...], _Finding](
+    4_000_000, weigh=lambda comparison: 500 + 2 * len(str(comparison[1]))
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +68,7 @@ class EffectStatus:
 
     @property
     def needs_reason(self) -> bool:
-        """Whether the effect is lost and nobody has said why."""
+        """Whether the effect is lost and no reason has been recorded."""
         return bool(self.loss) and not self.reason
 
 
@@ -83,97 +88,108 @@ class EffectCheck:
 
     def status_of(self, effect: Effect) -> EffectStatus | None:
         """Return the status of a published effect, or None while there is nothing to add to the published answer."""
-        standing, lines = self._compare(effect)
-        status = EffectStatus(standing, self.edition, self._is_approved, lines)
-        if standing in _LOST:
-            loss = hashlib.sha256(orjson.dumps([standing, [one.now for one in lines]])).hexdigest()
+        state, lines = self._compare(effect)
+        status = EffectStatus(state, self.edition, self._is_approved, lines)
+        if state in _LOST:
+            loss = hashlib.sha256(orjson.dumps([state, [line.now for line in lines]])).hexdigest()
             return replace(status, loss=loss, reason=self._reasons.get((effect.id, loss), ""))
         is_newer = self.edition != self._published.edition and effect.kind != EffectKind.OBSERVATION
-        return status if self._is_approved or is_newer or standing in {Standing.UNCHANGED, Standing.PRESENT} else None
+        return status if self._is_approved or is_newer or state in {Standing.UNCHANGED, Standing.PRESENT} else None
 
     @cached_property
     def _reasons(self) -> dict[tuple[int, str], str]:
-        wanted = select(LossReason).join(Effect).join(OpinionGroup).filter_by(consultation_id=self._round.id)
-        return {(one.effect_id, one.loss): one.text for one in self._session.scalars(wanted)}
+        query = select(LossReason).join(Effect).join(OpinionGroup).filter_by(consultation_id=self._round.id)
+        return {(reason.effect_id, reason.loss): reason.text for reason in self._session.scalars(query)}
 
     @cached_property
     def _answered(self) -> set[int]:
-        wanted = select(Effect.id).join(OpinionGroup).filter_by(consultation_id=self._round.id)
-        wanted = wanted.join(Observation, Observation.id == Effect.observation_id)
-        return set(self._session.scalars(wanted.where(Observation.state == ObservationState.CLOSED)))
+        query = select(Effect.id).join(OpinionGroup).filter_by(consultation_id=self._round.id)
+        query = query.join(Observation, Observation.id == Effect.observation_id)
+        return set(self._session.scalars(query.where(Observation.state == ObservationState.CLOSED)))
 
     @cached_property
     def _hashes(self) -> tuple[str | None, ...]:
+        """The content hashes of the consulted, the published and the checked edition."""
         numbers = (self._round.consultation.edition_number, self._published.edition, self.edition)
-        hashes = {one: sealed_hash(self._session, self._round.document, one) for one in set(numbers)}
-        return tuple(hashes[one] for one in numbers)
+        hashes = {number: sealed_hash(self._session, self._round.document, number) for number in set(numbers)}
+        return tuple(hashes[number] for number in numbers)
 
     @cached_property
     def _contents(self) -> tuple[Content | None, Content, Content] | None:
+        """The contents of the consulted, the published and the checked edition, or None if they cannot be compared."""
         try:
-            heard, promised, checked = self._published.old, self._published.new, self._checked.new
+            consulted, promised, checked = self._published.old, self._published.new, self._checked.new
         except SealBroken:  # A damaged edition proves nothing. The integrity checks report the damage.
             return None
-        return None if promised is None or checked is None else (heard, promised, checked)
+        return None if promised is None or checked is None else (consulted, promised, checked)
 
     def _compare(self, effect: Effect) -> _Finding:
         if effect.kind == EffectKind.OBSERVATION:
             return Standing.ANSWERED if effect.id in self._answered else Standing.AWAITED, ()
         if effect.kind == EffectKind.BOOK:
             return self._compare_books(), ()
-        standing, lines = self._compare_contents(effect)
-        return Standing.PRESENT if standing is Standing.STANDS and self._hashes[0] is None else standing, lines
+        state, lines = self._compare_contents(effect)
+        return Standing.PRESENT if state is Standing.STANDS and self._hashes[0] is None else state, lines
 
     def _compare_contents(self, effect: Effect) -> _Finding:
         if effect.kind == EffectKind.CHANGED and self.edition == self._published.edition:
             return Standing.STANDS, ()
         key = (self._hashes, effect.kind, effect.uid, effect.year)
-        if known := _findings.get(key):
-            return known
+        if cached := _findings.get(key):
+            return cached
         if self._contents is None:
-            is_as_heard = self.edition == self._round.consultation.edition_number != self._published.edition
-            return Standing.REVERTED if is_as_heard else Standing.OTHER_BOOK, ()
-        found = _compare_object(effect, *self._contents)
+            is_consulted_edition = self.edition == self._round.consultation.edition_number != self._published.edition
+            return Standing.REVERTED if is_consulted_edition else Standing.OTHER_BOOK, ()
+        comparison = _compare_object(effect, *self._contents)
         uid = effect.uid or ""
-        may_be_withdrawn = measures_in(one.items[uid] for one in self._contents if one and uid in one.items)
+        may_be_withdrawn = measures_in(
+            content.items[uid] for content in self._contents if content and uid in content.items
+        )
         if not self._checked.is_unsent and not may_be_withdrawn:
-            _findings.put(key, found)
-        return found
+            _findings.put(key, comparison)
+        return comparison
 
     def _compare_books(self) -> Standing:
-        (heard, promised), checked = self._published.books, self._checked.books[1]
-        if promised - heard <= checked:
+        (consulted, promised), checked = self._published.books, self._checked.books[1]
+        if promised - consulted <= checked:
             return Standing.SAME_BOOK
-        replaced = heard - promised
-        is_back = checked == heard or (bool(replaced) and replaced <= checked)
-        return Standing.REVERTED if is_back else Standing.OTHER_BOOK
+        replaced = consulted - promised
+        is_reverted = checked == consulted or (bool(replaced) and replaced <= checked)
+        return Standing.REVERTED if is_reverted else Standing.OTHER_BOOK
 
 
-def _compare_object(effect: Effect, heard: Content | None, promised: Content, checked: Content) -> _Finding:
+def _compare_object(effect: Effect, consulted: Content | None, promised: Content, checked: Content) -> _Finding:
     uid = effect.uid or ""
-    found = _counterpart(uid, heard, promised, checked)
+    checked_uid = _counterpart(uid, consulted, promised, checked)
     if uid not in promised.items:
-        return Standing.REINSTATED if found else Standing.STANDS, ()
-    if found is None:
+        return Standing.REINSTATED if checked_uid else Standing.STANDS, ()
+    if checked_uid is None:
         return Standing.GONE, ()
-    before, after, now = lines_of(heard, uid), lines_of(promised, uid), lines_of(checked, found)
+    before, after, current = lines_of(consulted, uid), lines_of(promised, uid), lines_of(checked, checked_uid)
     if effect.kind == EffectKind.PROJECT:
         label = money_line(effect.year or 0, 0).label
-        before, after, now = ({label: one.get(label, [])} for one in (before, after, now))
-        lost = differences(after, now)
+        before, after, current = ({label: lines.get(label, [])} for lines in (before, after, current))
+        lost = differences(after, current)
     else:
-        lost = lost_lines(before, after, now)
-    if not differences(before, now):
-        undone = differences(after, now)
+        lost = lost_lines(before, after, current)
+    if not differences(before, current):
+        undone = differences(after, current)
         return Standing.REVERTED if undone else Standing.UNCHANGED, undone
     return Standing.ALTERED if lost else Standing.STANDS, lost
 
 
-def _counterpart(uid: str, heard: Content | None, promised: Content, checked: Content) -> str | None:
+def _counterpart(uid: str, consulted: Content | None, promised: Content, checked: Content) -> str | None:
     """Find an object in the checked edition, also if it was deleted and entered again under the same name."""
     if uid in checked.items:
         return uid
-    bodies = (one.items[uid].body for one in (promised, heard) if one and uid in one.items)
-    names = {(one.kind, canonical(one.called)) for one in bodies if one.called}
-    added = (one for one in checked.items.values() if one.uid not in promised.items)
-    return next((one.uid for one in added if (one.body.kind, canonical(one.body.called)) in names), None)
+    bodies = (content.items[uid].body for content in (promised, consulted) if content and uid in content.items)
+    names = {(body.kind, canonical(body.called)) for body in bodies if body.called}
+    added = (content_object for content_object in checked.items.values() if content_object.uid not in promised.items)
+    return next(
+        (
+            content_object.uid
+            for content_object in added
+            if (content_object.body.kind, canonical(content_object.body.called)) in names
+        ),
+        None,
+    )

@@ -1,4 +1,7 @@
-"""What accepted opinions have changed: the drafters name it, and the editions have to bear it out."""
+"""Records the effects of accepted opinions, which are the changes that they caused in the plan.
+
+The drafters declare each effect, and a comparison of the editions must confirm it.
+"""
 
 from __future__ import annotations
 
@@ -48,81 +51,87 @@ class EffectOutdated(EffectRefused):
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """An effect as it is shown."""
+    """A confirmed effect, with the changed lines that show it."""
 
     kind: str
-    name: str  # of its object, or what the drafters have written
+    name: str  # the name of the changed object, or the drafters' description
     lines: Sequence[Line] = ()
 
 
 class Drafts:
-    """The edition that was heard beside a later one, read only as far as an effect asks."""
+    """A comparison of the edition under consultation with a later edition. Both are loaded lazily."""
 
     def __init__(self, session: Session, round_: Round, edition: int | None = None) -> None:
-        """Without `edition`, that which came out of an ended round, else the newest with its working copy."""
-        held, last = round_.consultation, last_edition(session, round_.document)
+        """Choose the later edition.
+
+        The default is the edition that resulted from the round or, if the round has not ended, the newest edition with
+        its working copy.
+        """
+        consultation, last = round_.consultation, last_edition(session, round_.document)
         newest = last.number if last else None
-        self._session, self._document, self._heard = session, round_.document, held.edition_number
-        self.edition = edition or ((held.amended_number or self._heard) if round_.is_final else newest)
+        self._session, self._document, self._heard = session, round_.document, consultation.edition_number
+        self.edition = edition or ((consultation.amended_number or self._heard) if round_.is_final else newest)
         self.is_unsent = last is not None and last.number == self.edition and last.state == EditionState.DRAFT
 
     @cached_property
     def old(self) -> Content | None:
-        """What was heard, where that was written in the system."""
+        """The content of the consulted edition, if it was written in the application."""
         return find_sealed(self._session, self._document, self._heard)
 
     @cached_property
     def new(self) -> Content | None:
-        """What stands now."""
+        """The content of the later edition."""
         if self.is_unsent:
             return resolve_content(self._session, content_of(self._session, self._document))
         return find_sealed(self._session, self._document, self.edition)
 
     @cached_property
     def books(self) -> tuple[set[str], set[str]]:
-        """The hashes of the uploaded plan and forms, in the edition heard and in the later one."""
+        """The hashes of the uploaded plan and forms, in the consulted edition and in the later edition."""
         files = select(PlanFile.sha256).join(Edition, Edition.id == PlanFile.edition_id)
         files = files.where(
             Edition.document_id == self._document.id, PlanFile.role.in_((FileRole.PLAN, FileRole.FORMS))
         )
-        was, now = (
-            set(self._session.scalars(files.where(Edition.number == one))) for one in (self._heard, self.edition)
+        old_hashes, new_hashes = (
+            set(self._session.scalars(files.where(Edition.number == number))) for number in (self._heard, self.edition)
         )
-        return was, now
+        return old_hashes, new_hashes
 
     @property
     def has_other_book(self) -> bool:
-        """Whether the later edition has an uploaded plan or forms that the one heard had not."""
-        was, now = self.books
-        return bool(now - was)
+        """Whether the later edition has an uploaded plan or forms that the consulted edition did not have."""
+        old_hashes, new_hashes = self.books
+        return bool(new_hashes - old_hashes)
 
     def changed(self) -> dict[str, Proof]:
         """Return the objects in which a line differs, by uid."""
         if self.new is None or self.edition == self._heard:
             return {}
-        uids = (one.item.uid for one in changes_between(self.old or Content(self.new.frame, ()), self.new))
+        uids = (change.item.uid for change in changes_between(self.old or Content(self.new.frame, ()), self.new))
         return {uid: proof for uid in uids if (proof := self._of_change(uid))}
 
     def changed_budgets(self, uid: str) -> dict[int, Line]:
-        """Return, by year, the budgets of a project that differ from the edition heard."""
-        was, now = (one.money(uid) if one and uid in one.items else {} for one in (self.old, self.new))
+        """Return a project's budgets that differ from the consulted edition, by year."""
+        old_budgets, new_budgets = (
+            content.money(uid) if content and uid in content.items else {} for content in (self.old, self.new)
+        )
         return {
-            year: money_line(year, satang)._replace(was=money_line(year, was.get(year, 0)).now)
-            for year, satang in now.items()
-            if satang and satang != was.get(year)
+            year: money_line(year, satang)._replace(was=money_line(year, old_budgets.get(year, 0)).now)
+            for year, satang in new_budgets.items()
+            if satang and satang != old_budgets.get(year)
         }
 
     def proof_of(self, effect: Effect) -> Proof | None:
-        """Return what shows an effect; None where these editions do not bear it out."""
+        """Return the proof of an effect, or None if the editions do not confirm it."""
         if effect.kind == EffectKind.CHANGED:
             return self._of_change(effect.uid or "")
         if effect.kind == EffectKind.PROJECT:
             return self._of_project(effect.uid or "", effect.year or 0)
-        holds = effect.kind == EffectKind.OBSERVATION or (effect.kind == EffectKind.BOOK and self.has_other_book)
-        return Proof(effect.kind, effect.text) if holds and any(map(str.isalpha, effect.text)) else None
+        is_confirmed = effect.kind == EffectKind.OBSERVATION or (effect.kind == EffectKind.BOOK and self.has_other_book)
+        return Proof(effect.kind, effect.text) if is_confirmed and any(map(str.isalpha, effect.text)) else None
 
     def _of_change(self, uid: str) -> Proof | None:
-        names = [one.items[uid].body.called for one in (self.new, self.old) if one and uid in one.items]
+        names = [content.items[uid].body.called for content in (self.new, self.old) if content and uid in content.items]
         lines = changed_lines(self.old, self.new, uid) if self.new else []
         return Proof(EffectKind.CHANGED, names[0], lines) if lines else None
 
@@ -133,32 +142,38 @@ class Drafts:
         return Proof(EffectKind.PROJECT, body.name, [line]) if line else None
 
 
-def effects_of(session: Session, round_: Round, *which: ColumnElement[bool]) -> Sequence[Effect]:
-    """Return the effects that are named for some groups of a round."""
-    wanted = select(Effect).join(OpinionGroup).where(OpinionGroup.consultation_id == round_.id, *which)
-    return session.scalars(wanted.order_by(Effect.id)).all()
+def effects_of(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> Sequence[Effect]:
+    """Return the effects of a round's groups that meet the conditions."""
+    query = select(Effect).join(OpinionGroup).where(OpinionGroup.consultation_id == round_.id, *conditions)
+    return session.scalars(query.order_by(Effect.id)).all()
 
 
 def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
-    """Add an effect to its group; the same twice is one.
+    """Add an effect to its group. A duplicate is ignored.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
+        NotAuthorized: The actor is not a drafter.
         AnswersFinal: The round is published.
-        EffectRefused: The group is not accepted or has too many, or the draft does not bear it out.
+        EffectRefused: The group is not accepted or has too many effects, or the draft does not confirm the effect.
     """
     _begin(uow, round_)
     session, effect.text = uow.session, tidy(effect.text or "")
-    group, drafts = get_group(session, round_, effect.group_id), Drafts(session, round_)
-    proof = drafts.proof_of(effect)
-    known = {
-        (one.kind, one.uid, one.year, one.text) for one in effects_of(session, round_, OpinionGroup.id == group.id)
+    group, diff = get_group(session, round_, effect.group_id), Drafts(session, round_)
+    proof = diff.proof_of(effect)
+    existing_keys = {
+        (existing.kind, existing.uid, existing.year, existing.text)
+        for existing in effects_of(session, round_, OpinionGroup.id == group.id)
     }
-    if (effect.kind, effect.uid, effect.year, effect.text) in known:
+    if (effect.kind, effect.uid, effect.year, effect.text) in existing_keys:
         return
-    if proof is None and (effect.uid or (effect.kind == EffectKind.BOOK and not drafts.has_other_book)):
+    if proof is None and (effect.uid or (effect.kind == EffectKind.BOOK and not diff.has_other_book)):
         raise EffectOutdated
-    if proof is None or group.disposition not in TAKEN or len(effect.text) > LONGEST_TEXT or len(known) >= _MOST:
+    if (
+        proof is None
+        or group.disposition not in TAKEN
+        or len(effect.text) > LONGEST_TEXT
+        or len(existing_keys) >= _MOST
+    ):
         raise EffectRefused(field=effect.kind)
     session.add(effect)
     note(uow, round_, "effect_named", count=0, text=proof.name, group_id=group.id)
@@ -166,29 +181,29 @@ def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
 
 
 def drop_effect(uow: UnitOfWork, round_: Round, group_id: int, effect_id: int) -> None:
-    """Take an effect from its group, if it is still there; who may, and until when, is as for naming one."""
+    """Remove an effect from its group, if it still exists. Only drafters may do so, until the round is published."""
     _begin(uow, round_)
-    its = delete(Effect).filter_by(id=effect_id, group_id=get_group(uow.session, round_, group_id).id)
-    for text in uow.session.scalars(its.returning(Effect.text)).all():
+    deletion = delete(Effect).filter_by(id=effect_id, group_id=get_group(uow.session, round_, group_id).id)
+    for text in uow.session.scalars(deletion.returning(Effect.text)).all():
         note(uow, round_, "effect_dropped", count=0, text=text, group_id=group_id)
 
 
 def without_effect(session: Session, round_: Round, edition: int | None = None) -> list[int]:
-    """Return the accepted groups of which an edition, else the newest, bears out no effect."""
-    drafts = Drafts(session, round_, edition)
-    shown = {one.group_id for one in effects_of(session, round_, NEEDS_EFFECT) if drafts.proof_of(one)}
-    wanted = select(OpinionGroup.id).where(OpinionGroup.consultation_id == round_.id, NEEDS_EFFECT)
-    return sorted(set(session.scalars(wanted)) - shown)
+    """Return the IDs of the accepted groups that have no confirmed effect in an edition, by default the newest."""
+    diff = Drafts(session, round_, edition)
+    confirmed_ids = {effect.group_id for effect in effects_of(session, round_, NEEDS_EFFECT) if diff.proof_of(effect)}
+    query = select(OpinionGroup.id).where(OpinionGroup.consultation_id == round_.id, NEEDS_EFFECT)
+    return sorted(set(session.scalars(query)) - confirmed_ids)
 
 
 def ensure_effects(session: Session, round_: Round, edition: int | None) -> None:
-    """See that all that is accepted has an effect to show in an edition.
+    """Check that every accepted group has a confirmed effect in an edition.
 
     Raises:
-        EffectsMissing: A group has none.
+        EffectsMissing: An accepted group has no confirmed effect.
     """
-    if lacking := without_effect(session, round_, edition):
-        raise EffectsMissing(round=round_.key, edition=edition, groups=len(lacking))
+    if group_ids := without_effect(session, round_, edition):
+        raise EffectsMissing(round=round_.key, edition=edition, groups=len(group_ids))
 
 
 def _begin(uow: UnitOfWork, round_: Round) -> None:

@@ -1,4 +1,4 @@
-"""What drafters do to groups as wholes: make them by object, rename, merge, remove, and record an office's reply."""
+"""Commands with which drafters create, rename, merge and remove groups, and record an office's reply."""
 
 from __future__ import annotations
 
@@ -30,54 +30,62 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 BY_OBJECT = (IS_IN, Opinion.group_id.is_(None), SUBJECT != "")
-"""Of opinions: it has no group yet, and says what it is about."""
+"""The conditions that select admitted opinions that have a subject but no group yet."""
 
 
-def proposed_topic(on_what: str) -> str:
-    """Return what an opinion is about as the name of a group; a longer one ends in an ellipsis."""
-    name = tidy(on_what)
+def proposed_topic(subject: str) -> str:
+    """Return an opinion's subject as the name of a group. A long subject is shortened with an ellipsis."""
+    name = tidy(subject)
     return name if len(name) <= LONGEST_NAME else f"{name[: LONGEST_NAME - 1]}…"
 
 
 def group_named(uow: UnitOfWork, round_: Round, topic: str) -> OpinionGroup:
-    """Return the newest group of a name, whatever it is about, else a new one. Raises as `make_group` does."""
+    """Return the newest group with this name, regardless of its content object, or create one.
+
+    The errors of `make_group` can be raised.
+    """
     begin_work(uow, round_)
     named = select(OpinionGroup).filter_by(consultation_id=round_.id, topic=as_topic(topic))
     return uow.session.scalar(named.order_by(OpinionGroup.id.desc()).limit(1)) or make_group(uow, round_, topic)
 
 
 def group_by_object(uow: UnitOfWork, round_: Round) -> tuple[int, int]:
-    """Group unsorted opinions by their object, else by the subject typed; returns how many, into how many groups.
+    """Group the unsorted opinions by their content object, or else by their typed subject.
 
-    None joins a group that is answered: nobody has read it against that answer. Raises as `begin_work` does.
+    Return the number of opinions and the number of groups. No opinion joins an answered group, because nobody has
+    checked that the answer fits it. The errors of `begin_work` can be raised.
     """
     begin_work(uow, round_)
     session = uow.session
     unanswered = session.scalars(select(OpinionGroup).filter_by(consultation_id=round_.id, disposition=None))
-    known = {one.about or compared(one.topic): one for one in unanswered}
-    joining: defaultdict[str, list[int]] = defaultdict(list)
+    groups = {group.about or compared(group.topic): group for group in unanswered}
+    opinion_ids_by_key: defaultdict[str, list[int]] = defaultdict(list)
     unsorted = select(Opinion.id, Opinion.about, Opinion.on_what).filter_by(consultation_id=round_.id)
-    for opinion_id, about, on_what in session.execute(unsorted.where(*BY_OBJECT).order_by(Opinion.id)).all():
-        topic = proposed_topic(on_what)
-        if (key := about or compared(topic)) not in known:
-            known[key] = OpinionGroup(consultation_id=round_.id, topic=topic, about=about, revision=0)
-        joining[key].append(opinion_id)
-    for key in joining:
-        known[key].revision += 1
-        session.add(known[key])
+    for opinion_id, about, subject in session.execute(unsorted.where(*BY_OBJECT).order_by(Opinion.id)).all():
+        topic = proposed_topic(subject)
+        if (key := about or compared(topic)) not in groups:
+            groups[key] = OpinionGroup(consultation_id=round_.id, topic=topic, about=about, revision=0)
+        opinion_ids_by_key[key].append(opinion_id)
+    for key in opinion_ids_by_key:
+        groups[key].revision += 1
+        session.add(groups[key])
     session.flush()
-    if moves := [{"id": one, "group_id": known[key].id} for key, ids in joining.items() for one in ids]:
+    if moves := [
+        {"id": opinion_id, "group_id": groups[key].id} for key, ids in opinion_ids_by_key.items() for opinion_id in ids
+    ]:
         session.execute(update(Opinion), moves)
-    for key, ids in joining.items():
-        note(uow, round_, "sorted", count=len(ids), group_id=known[key].id)
-    return len(moves), len(joining)
+    for key, ids in opinion_ids_by_key.items():
+        note(uow, round_, "sorted", count=len(ids), group_id=groups[key].id)
+    return len(moves), len(opinion_ids_by_key)
 
 
 def group_of_one(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) -> OpinionGroup:
-    """Give an unsorted opinion a group of its own, whatever others are called. Raises also as `make_group` does.
+    """Put an unsorted opinion into a new group, even if another group has the same name.
+
+    The errors of `make_group` can also be raised.
 
     Raises:
-        GroupChanged: It has got a group meanwhile, or is no longer in.
+        GroupChanged: The opinion has been grouped in the meantime, or is no longer admitted.
     """
     begin_work(uow, round_)
     about = uow.session.scalar(select(Opinion.about).filter_by(id=opinion_id))
@@ -97,12 +105,15 @@ class TopicRenamed(GroupChanged):
 
 
 def name_version(group: OpinionGroup) -> str:
-    """Return what a page sends back to say which name of a topic it showed."""
+    """Return a hash of a group's name, which a form sends back so that a concurrent rename is detected."""
     return hashlib.sha256(group.topic.encode()).hexdigest()[:12]
 
 
 def rename(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
-    """Give a group another name. Raises as `make_group` does, and `TopicRenamed` unless `seen` is its version."""
+    """Rename a group.
+
+    Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `make_group` can also be raised.
+    """
     begin_work(uow, round_)
     group = get_group(uow.session, round_, group_id)
     if (name := as_topic(topic)) != group.topic:
@@ -113,19 +124,21 @@ def rename(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: s
 
 
 def dissolve(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None, revision: int) -> int:
-    """End a group with its answer and effects; returns how many opinions went `into` another, or are unsorted again.
+    """Delete a group with its answer and effects, and return how many opinions it had.
+
+    The opinions move to the group `into`, or become unsorted. The errors of `begin_work` can also be raised.
 
     Raises:
-        GroupChanged: It is no longer as at `revision`, or is that other one itself. Also as `begin_work` does.
+        GroupChanged: The group has changed since `revision`, or `into` is the group itself.
     """
     begin_work(uow, round_)
     session = uow.session
     group = get_group(session, round_, group_id)
     if group.revision != revision or into == group.id:
         raise GroupChanged
-    other = None if into is None else get_group(session, round_, into)
-    moved = regroup(session, round_, other, Opinion.group_id == group.id)
-    note(uow, round_, "merged" if other else "removed", count=moved, text=group.topic, group_id=into or group.id)
+    target = None if into is None else get_group(session, round_, into)
+    moved = regroup(session, round_, target, Opinion.group_id == group.id)
+    note(uow, round_, "merged" if target else "removed", count=moved, text=group.topic, group_id=into or group.id)
     session.execute(delete(Effect).filter_by(group_id=group.id))
     session.delete(group)
     end_idle_tasks(uow, round_)
@@ -133,12 +146,12 @@ def dissolve(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None,
 
 
 def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, revision: int) -> None:
-    """Keep what the office has replied to which a group was passed on; also once the round has ended.
+    """Store the reply of the office to which a group was forwarded, even after the round has ended.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
-        AnswerRefused: It is too long.
-        GroupChanged: The group is not passed on, or no longer as at `revision`.
+        NotAuthorized: The actor is not a drafter.
+        AnswerRefused: The reply is too long.
+        GroupChanged: The group was not forwarded, or has changed since `revision`.
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)

@@ -1,4 +1,4 @@
-"""Sorting opinions into groups, and the one answer of a group, which reaches each of them."""
+"""Sorts opinions into groups, and copies a group's answer to each of its opinions."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _LARGEST_ID: Final = 2**63 - 1
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What is said to a group."""
+    """The answer to a group of opinions. `passed_to` names the office to which the group is forwarded."""
 
     disposition: Disposition
     reason: str
@@ -37,51 +37,60 @@ class Answer:
 
 
 def get_group(session: Session, round_: Round, group_id: int) -> OpinionGroup:
-    """Return a group of a round as it stands now.
+    """Return a group of a round, reloaded from the database.
 
     Raises:
-        PlanNotFound: The round has none such.
+        PlanNotFound: The round has no such group.
     """
-    found = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _LARGEST_ID else None
-    if found is None or found.consultation_id != round_.id:
+    group = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _LARGEST_ID else None
+    if group is None or group.consultation_id != round_.id:
         raise PlanNotFound(f"Expected a group {group_id} in {round_.key}, but there is none.")
-    return found
+    return group
 
 
-def as_topic(typed: str) -> str:
-    """Return the name of a group as it is kept.
+def as_topic(topic: str) -> str:
+    """Return the name of a group, cleaned for storage.
 
     Raises:
-        GroupRefused: It is empty or too long.
+        GroupRefused: The name is empty or too long.
     """
-    if not 0 < len(name := tidy(typed)) <= LONGEST_NAME:
+    if not 0 < len(name := tidy(topic)) <= LONGEST_NAME:
         raise GroupRefused(field="topic")
     return name
 
 
 def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
-    """Return the group of this name and object, new where there is none; raises as `begin_work` and `as_topic` do."""
+    """Return the group with this name and content object, and create it if necessary.
+
+    The errors of `begin_work` and `as_topic` can be raised.
+    """
     begin_work(uow, round_)
-    said = {"consultation_id": round_.id, "topic": as_topic(topic), "about": about}
-    group = uow.session.scalar(select(OpinionGroup).filter_by(**said).limit(1)) or OpinionGroup(**said)
+    fields = {"consultation_id": round_.id, "topic": as_topic(topic), "about": about}
+    group = uow.session.scalar(select(OpinionGroup).filter_by(**fields).limit(1)) or OpinionGroup(**fields)
     uow.session.add(group)
     uow.session.flush()
     return group
 
 
-def sort_into(uow: UnitOfWork, round_: Round, group_id: int | None, *which: ColumnElement[bool]) -> int:
-    """Put opinions that are in into a group, or into none; returns how many moved. Raises as `begin_work` does."""
+def sort_into(uow: UnitOfWork, round_: Round, group_id: int | None, *conditions: ColumnElement[bool]) -> int:
+    """Move admitted opinions into a group, or out of their groups, and return how many moved.
+
+    The errors of `begin_work` can be raised.
+    """
     begin_work(uow, round_)
     group = None if group_id is None else get_group(uow.session, round_, group_id)
-    if moved := regroup(uow.session, round_, group, IS_IN, *which):
+    if moved := regroup(uow.session, round_, group, IS_IN, *conditions):
         note(uow, round_, "sorted" if group else "taken_out", count=moved, group_id=group_id)
     return moved
 
 
-def regroup(session: Session, round_: Round, group: OpinionGroup | None, *which: ColumnElement[bool]) -> int:
-    """Let opinions have a group with its answer, or neither; for whoever has asked the policy and locked the round."""
+def regroup(session: Session, round_: Round, group: OpinionGroup | None, *conditions: ColumnElement[bool]) -> int:
+    """Set or clear the group and the answer of opinions, and return how many moved.
+
+    The caller must have checked the permission and locked the round.
+    """
     group_id = group.id if group else None
-    moving = (Opinion.consultation_id == round_.id, Opinion.group_id.is_distinct_from(group_id), *which)
+    moving = (Opinion.consultation_id == round_.id, Opinion.group_id.is_distinct_from(group_id), *conditions)
     moved = _write(session, {"group_id": group_id, **(_answer_of(group) if group else _NO_ANSWER)}, *moving)
     if moved and group:
         group.revision += 1
@@ -90,13 +99,13 @@ def regroup(session: Session, round_: Round, group: OpinionGroup | None, *which:
 
 
 def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revision: int | None = None) -> int:
-    """Answer a group, as it stood at `revision` where that is given; returns how many opinions it has reached.
+    """Answer a group, and return the number of opinions that received the answer.
 
     Raises:
-        NotAuthorized: The actor is no drafter, nor its owner before the answers are closed.
+        NotAuthorized: The actor is not a drafter. The assigned office may also answer until the answers are closed.
         AnswersFinal: The round has ended.
-        AnswerRefused: The reason lacks, or the office to which it is passed on.
-        GroupChanged: It got another answer or further opinions since.
+        AnswerRefused: The reason, or the office to which the group is forwarded, is missing or too long.
+        GroupChanged: The group has received another answer or more opinions since `revision`.
     """
     lock(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
@@ -116,20 +125,20 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
             raise GroupChanged
         ensure_own_words(uow.session, round_, reason)
         if passed_to != group.passed_to:
-            group.reply = ""  # it was another office's; the history keeps it
+            group.reply = ""  # The reply came from another office. It remains in the history.
         group.disposition, group.reason, group.passed_to = said.disposition, reason, passed_to
         group.answered_at, group.answered_by, group.revision = uow.now, uow.actor.id, group.revision + 1
-    reached = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)
+    opinion_count = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)
     if is_new:
-        note(uow, round_, said.disposition, count=reached, text=reason, group_id=group.id)
+        note(uow, round_, said.disposition, count=opinion_count, text=reason, group_id=group.id)
     uow.session.flush()
-    return reached
+    return opinion_count
 
 
 def _answer_of(group: OpinionGroup) -> dict[str, object]:
     return {name: getattr(group, name) for name in _NO_ANSWER}
 
 
-def _write(session: Session, values: dict[str, object], *which: ColumnElement[bool]) -> int:
-    changing = update(Opinion).where(*which).values(values).returning(Opinion.id)
-    return len(session.execute(changing, execution_options={"synchronize_session": "fetch"}).all())
+def _write(session: Session, values: dict[str, object], *conditions: ColumnElement[bool]) -> int:
+    statement = update(Opinion).where(*conditions).values(values).returning(Opinion.id)
+    return len(session.execute(statement, execution_options={"synchronize_session": "fetch"}).all())

@@ -1,4 +1,7 @@
-"""Rechecks published effects when an edition is handed over, and records why one was lost."""
+"""Rechecks published effects when an edition is submitted, and records why an effect was lost.
+
+An effect is a change to the plan that an answer promised. It is lost if a later edition does not contain it.
+"""
 
 from __future__ import annotations
 
@@ -30,54 +33,60 @@ _IN_DOUBT: Final = _NOT_KNOWN_KEPT | (Effect.kind == EffectKind.BOOK)
 
 
 class Loss(NamedTuple):
-    """A published effect that an edition does not keep."""
+    """A published effect that an edition no longer contains."""
 
     effect: Effect
     status: EffectStatus
 
     @property
     def is_editable(self) -> bool:
-        """Whether its reason can be written. A reason is final once deciders and the public can read it."""
+        """Whether the reason can be edited. A reason is final once the approvers and the public can read it."""
         return self.status.needs_reason or self.effect.reported_loss != self.status.loss
 
 
 def statuses_in(
-    session: Session, round_: Round, *which: ColumnElement[bool], edition: int | None = None
+    session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
 ) -> list[tuple[Effect, EffectStatus]]:
     """Return the published effects of a round that have a status in an edition, by default the current edition."""
-    if not round_.consultation.published_at or not (effects := effects_of(session, round_, _CAN_BE_LOST, *which)):
+    if not round_.consultation.published_at or not (effects := effects_of(session, round_, _CAN_BE_LOST, *conditions)):
         return []
     check = EffectCheck(session, round_, edition)
-    return [(one, status) for one in effects if (status := check.status_of(one))]
+    return [(effect, status) for effect in effects if (status := check.status_of(effect))]
 
 
-def losses_in(session: Session, round_: Round, *which: ColumnElement[bool], edition: int | None = None) -> list[Loss]:
+def losses_in(
+    session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
+) -> list[Loss]:
     """Return the effects of a round that an edition has lost, by default the current edition."""
-    return [Loss(one, status) for one, status in statuses_in(session, round_, *which, edition=edition) if status.loss]
+    return [
+        Loss(effect, status)
+        for effect, status in statuses_in(session, round_, *conditions, edition=edition)
+        if status.loss
+    ]
 
 
-def rounds_with_effects(session: Session, plan_keys: Iterable[str], *which: ColumnElement[bool]) -> list[Round]:
+def rounds_with_effects(session: Session, plan_keys: Iterable[str], *conditions: ColumnElement[bool]) -> list[Round]:
     """Return the rounds of these plans that have published an effect, the oldest first."""
-    return [Round(*one) for one in session.execute(_rounds(*which), {"keys": list(plan_keys)})]
+    return [Round(*row) for row in session.execute(_rounds(*conditions), {"keys": list(plan_keys)})]
 
 
 @lru_cache(maxsize=8)
-def _rounds(*which: ColumnElement[bool]) -> Select[Consultation, Document]:
+def _rounds(*conditions: ColumnElement[bool]) -> Select[Consultation, Document]:
     has_effect = exists().where(
-        Effect.group_id == OpinionGroup.id, OpinionGroup.consultation_id == Consultation.id, _CAN_BE_LOST, *which
+        Effect.group_id == OpinionGroup.id, OpinionGroup.consultation_id == Consultation.id, _CAN_BE_LOST, *conditions
     )
-    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-    return wanted.where(Document.plan_key.in_(bindparam("keys")), has_effect).order_by(Consultation.id)
+    query = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    return query.where(Document.plan_key.in_(bindparam("keys")), has_effect).order_by(Consultation.id)
 
 
 def rounds_in_doubt(session: Session, editions: Mapping[str, int]) -> list[Round]:
     """Return the rounds in which these submitted editions may have lost an effect, without reading any content."""
     rounds = rounds_with_effects(session, editions, _IN_DOUBT)
-    return [one for one in rounds if editions[one.document.plan_key] != one.consultation.amended_number]
+    return [round_ for round_ in rounds if editions[round_.document.plan_key] != round_.consultation.amended_number]
 
 
 def unexplained_rounds(session: Session) -> Iterator[tuple[Round, int]]:
-    """Yield each round that stops a running plan for lack of a reason, with the number of topics concerned.
+    """Yield each round whose unexplained losses block a running plan, with the number of topics concerned.
 
     This happens if the edition was submitted before an upgrade, or before the answers were published.
     """
@@ -85,26 +94,26 @@ def unexplained_rounds(session: Session) -> Iterator[tuple[Round, int]]:
     for round_ in rounds_with_effects(session, running, _NOT_KNOWN_KEPT):
         if current_edition(session, round_.document) == round_.consultation.amended_number:
             continue
-        if topics := {one.effect.group_id for one in losses_in(session, round_) if one.status.needs_reason}:
+        if topics := {loss.effect.group_id for loss in losses_in(session, round_) if loss.status.needs_reason}:
             yield round_, len(topics)
 
 
 def recheck_effects(session: Session, plan_key: str, *, now: dt.datetime, edition: int | None = None) -> None:
-    """Check an edition that is being handed over, and queue emails about effects that were lost or restored.
+    """Check an edition that is being submitted, and queue emails about effects that were lost or restored.
 
     Raises:
         EffectsLost: The edition has lost an effect, and no reason is recorded for that loss.
     """
     for round_ in rounds_with_effects(session, [plan_key]):
         lock(session, round_)
-        if lacking := [one for one in losses_in(session, round_, edition=edition) if one.status.needs_reason]:
-            raise EffectsLost(round=round_.key, edition=lacking[0].status.edition, effects=len(lacking))
+        if unexplained := [loss for loss in losses_in(session, round_, edition=edition) if loss.status.needs_reason]:
+            raise EffectsLost(round=round_.key, edition=unexplained[0].status.edition, effects=len(unexplained))
         _report_changes(session, round_, now)
 
 
 def revision_of(losses: Iterable[Loss]) -> str:
-    """Return a value that changes when the losses that can be explained change."""
-    return " ".join(one.status.loss for one in losses if one.is_editable)
+    """Return a string that changes whenever the editable losses change."""
+    return " ".join(loss.status.loss for loss in losses if loss.is_editable)
 
 
 def explain_losses(
@@ -121,7 +130,9 @@ def explain_losses(
     check_drafter(uow, round_)
     lock(session, round_)
     number = get_edition(session, round_.document, edition).number
-    losses = [one for one in losses_in(session, round_, OpinionGroup.id == group_id, edition=number) if one.is_editable]
+    losses = [
+        loss for loss in losses_in(session, round_, OpinionGroup.id == group_id, edition=number) if loss.is_editable
+    ]
     if not losses or revision not in {None, revision_of(losses)}:
         raise LossChanged
     if not any(map(str.isalpha, reason)) or len(reason) > LONGEST_TEXT:
@@ -136,17 +147,17 @@ def explain_losses(
 
 def _report_changes(session: Session, round_: Round, now: dt.datetime) -> None:
     """Queue an email to the senders of each topic whose effects have changed since they were last reported."""
-    lost, changed = {effect.id: status for effect, status in losses_in(session, round_)}, set()
+    lost, changed_group_ids = {effect.id: status for effect, status in losses_in(session, round_)}, set()
     for effect in effects_of(session, round_, _CAN_BE_LOST):
         status = lost.get(effect.id)
         if status and status.needs_reason:
             continue
         loss = status.loss if status else ""
         if loss != (effect.reported_loss or ""):
-            changed.add(effect.group_id)
+            changed_group_ids.add(effect.group_id)
             if effect.reported_loss:  # If the same loss happens again, it needs a new reason.
                 session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=effect.reported_loss))
         effect.reported_loss = loss
-    if changed:
-        contacts.queue_update(session, changed, now=now)
+    if changed_group_ids:
+        contacts.queue_update(session, changed_group_ids, now=now)
     session.flush()

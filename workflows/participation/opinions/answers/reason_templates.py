@@ -1,4 +1,4 @@
-"""Templates with which a reason may begin: those that are shipped, and a unit's own."""
+"""Manages the opening phrases for the reason in an answer: the built-in templates and each unit's own."""
 
 from __future__ import annotations
 
@@ -45,40 +45,42 @@ class OnlyATemplate(DomainError):
 
 
 def own_templates(session: Session, round_: Round) -> list[str]:
-    """Return those of the round's unit, which serve in all its rounds."""
-    wanted = select(ReasonTemplate.text).filter_by(unit=round_.document.unit)
-    return list(session.scalars(wanted.order_by(ReasonTemplate.id)))
+    """Return the templates of the round's unit, which apply to all of that unit's rounds."""
+    query = select(ReasonTemplate.text).filter_by(unit=round_.document.unit)
+    return list(session.scalars(query.order_by(ReasonTemplate.id)))
 
 
 def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
-    """Keep a template for the unit; the same twice is one. Raises also what `check_drafter` raises.
+    """Store a template for the unit. A duplicate is ignored, and the actor must be a drafter.
 
     Raises:
-        TemplateRefused: It has no words or too many, or the unit has as many as can be.
+        TemplateRefused: The text has no letters or is too long, or the unit has the maximum number of templates.
     """
     check_drafter(uow, round_)
-    text, known = tidy(text), own_templates(uow.session, round_)
-    if text in known or text in SHIPPED:
+    text, templates = tidy(text), own_templates(uow.session, round_)
+    if text in templates or text in SHIPPED:
         return
-    if not any(map(str.isalpha, text)) or len(text) > LONGEST_TEMPLATE or len(known) >= MOST:
+    if not any(map(str.isalpha, text)) or len(text) > LONGEST_TEMPLATE or len(templates) >= MOST:
         raise TemplateRefused(field="text")
     uow.session.add(ReasonTemplate(unit=round_.document.unit, text=text))
 
 
 def remove_template(uow: UnitOfWork, round_: Round, text: str) -> None:
-    """Forget a template of the unit; reasons that began with it stay. Raises as `check_drafter` does."""
+    """Delete a unit's template, without changing the reasons that use it. The actor must be a drafter."""
     check_drafter(uow, round_)
     uow.session.execute(delete(ReasonTemplate).filter_by(unit=round_.document.unit, text=text))
 
 
 def ensure_own_words(session: Session, round_: Round, reason: str) -> None:
-    """See that a reason says more than its templates and the name of its result.
+    """Check that a reason contains more than templates and the name of a disposition.
 
     Raises:
-        OnlyATemplate: It does not.
+        OnlyATemplate: The reason adds nothing to them.
     """
-    left = said = compared(reason)
+    remainder = normalised = compared(reason)
     for template in sorted(map(compared, [*SHIPPED, *own_templates(session, round_)]), key=len, reverse=True):
-        left = left.replace(template, "")
-    if _ONLY_A_RESULT.fullmatch(left) or (left != said and sum(map(str.isalpha, left)) < _OWN_LETTERS):
+        remainder = remainder.replace(template, "")
+    if _ONLY_A_RESULT.fullmatch(remainder) or (
+        remainder != normalised and sum(map(str.isalpha, remainder)) < _OWN_LETTERS
+    ):
         raise OnlyATemplate(field="reason")

@@ -1,4 +1,4 @@
-"""Striking words out of an answer that is final: a name that slipped through can go, and nothing can be added."""
+"""Redacts final answers, so that an overlooked name can be removed although nothing can be added."""
 
 from __future__ import annotations
 
@@ -32,54 +32,57 @@ class NothingStruck(DomainError):
     code = "nothing_struck"
 
 
-def strike(uow: UnitOfWork, round_: Round, group_id: int, words: str) -> None:
-    """Put a mark in the place of some words in a topic, its answer, effects and released texts; its history keeps them.
+def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
+    """Replace a phrase with a placeholder in a group's topic, answer, effects and released opinion texts.
+
+    The group's history keeps the phrase.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
-        NothingStruck: They are too short, too long or not there.
+        NotAuthorized: The actor is not a drafter.
+        NothingStruck: The phrase is too short or too long, does not occur, or is a whole reason.
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    group, sought, found = get_group(uow.session, round_, group_id), mended(words).strip(), []
+    group, target, matching_texts = get_group(uow.session, round_, group_id), mended(phrase).strip(), []
 
-    def without(text: str) -> str:
-        if len(sought) not in _LENGTHS or sought not in mended(text).replace(STRUCK, ""):
+    def redact(text: str) -> str:
+        if len(target) not in _LENGTHS or target not in mended(text).replace(STRUCK, ""):
             return text
-        found.append(text)
-        return mended(text).replace(sought, STRUCK)
+        matching_texts.append(text)
+        return mended(text).replace(target, STRUCK)
 
-    if sought == mended(group.reason).strip():
+    if target == mended(group.reason).strip():
         raise NothingStruck("Expected a name within the reason, but got all of it; choose fewer words.", field="words")
     for name in ("topic", "reason", "passed_to", "reply"):
-        setattr(group, name, without(getattr(group, name)))
-    _from_effects(uow, round_, group, without)
-    for one in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
-        one.reason, one.on_what = group.reason, without(one.on_what)
-        if one.public_text:
-            one.public_text = without(one.public_text)
-        elif without(one.text) != one.text:
-            one.public_text = ""  # nor shall an export have it
-    if not found:
+        setattr(group, name, redact(getattr(group, name)))
+    _from_effects(uow, round_, group, redact)
+    for opinion in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
+        opinion.reason, opinion.on_what = group.reason, redact(opinion.on_what)
+        if opinion.public_text:
+            opinion.public_text = redact(opinion.public_text)
+        elif redact(opinion.text) != opinion.text:
+            opinion.public_text = ""  # An empty public text keeps the opinion's text out of exports.
+    if not matching_texts:
         raise NothingStruck(field="words")
     group.revision += 1
     recall_public_books(uow.session, round_.document.id)
-    note(uow, round_, "struck", count=0, text=sought, group_id=group.id)
+    note(uow, round_, "struck", count=0, text=target, group_id=group.id)
 
 
-def _from_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, without: Callable[[str], str]) -> None:
+def _from_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, redact: Callable[[str], str]) -> None:
     for loss in losses_in(uow.session, round_, OpinionGroup.id == group.id):
         for line in loss.status.lines:
-            without(line.now)  # Only finds the words. The report redacts them when it reads the edition.
+            # This only records a match. The report redacts the phrase when it reads the edition.
+            redact(line.now)
     for effect in effects_of(uow.session, round_, OpinionGroup.id == group.id):
-        effect.text = without(effect.text)
+        effect.text = redact(effect.text)
         for reason in uow.session.scalars(select(LossReason).filter_by(effect_id=effect.id)):
-            reason.text = without(reason.text)
+            reason.text = redact(reason.text)
             if reason.text == STRUCK:
                 raise NothingStruck(field="words")
         if effect.observation_id:
             remark = uow.session.get_one(Observation, effect.observation_id)
-            remark.text = without(remark.text)
+            remark.text = redact(remark.text)
         if proof := kept_proof(effect):
-            lines = [Line(one.label, without(one.was), without(one.now)) for one in proof.lines]
-            effect.proof = written(replace(proof, name=without(proof.name), lines=lines))
+            lines = [Line(line.label, redact(line.was), redact(line.now)) for line in proof.lines]
+            effect.proof = written(replace(proof, name=redact(proof.name), lines=lines))

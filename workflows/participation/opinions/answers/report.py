@@ -1,4 +1,7 @@
-"""What you said, what we did: the rows that page, files and annex are all made of. No sender's text is in them."""
+"""Builds the rows of a round's public report, which lists each topic with its answer.
+
+The web page, the downloads and the annex all use these rows. They contain no text written by a sender.
+"""
 
 from __future__ import annotations
 
@@ -42,77 +45,91 @@ class Row:
     passed_to: str
     reply: str
     effects: Sequence[tuple[Proof, EffectStatus | None]]
-    has_skipped_review: bool = False  # of the plan
+    has_skipped_review: bool = False  # whether a review step of the plan was skipped
 
     @property
     def losses(self) -> list[tuple[Proof, EffectStatus]]:
         """The lost effects. A change that was recorded as two kinds of effect appears once."""
         lost = [(proof, status) for proof, status in self.effects if status and status.loss]
         distinct: list[tuple[Proof, EffectStatus]] = []
-        for proof, status in sorted(lost, key=lambda one: -len(one[1].lines)):
-            alike = (other for its, other in distinct if (its.name, other.reason) == (proof.name, status.reason))
-            if not any(set(status.lines) <= set(other.lines) for other in alike):
+        for proof, status in sorted(lost, key=lambda loss: -len(loss[1].lines)):
+            similar_statuses = (
+                other
+                for other_proof, other in distinct
+                if (other_proof.name, other.reason) == (proof.name, status.reason)
+            )
+            if not any(set(status.lines) <= set(other.lines) for other in similar_statuses):
                 distinct.append((proof, status))
         return distinct
 
 
 def index_of(session: Session, round_: Round) -> list[tuple[int, str, int]]:
-    """Return id, disposition and length of each row, in their order: what pages are made of."""
+    """Return the ID, disposition and text length of each row in report order, for pagination."""
     length = func.length(OpinionGroup.topic) + func.length(OpinionGroup.reason) + func.length(OpinionGroup.reply)
-    found = session.execute(select(OpinionGroup.id, OpinionGroup.disposition, length).where(*_reported(round_)))
-    return sorted(((one[0], str(one[1]), one[2]) for one in found), key=lambda one: _place(one[0], one[1]))
+    rows = session.execute(select(OpinionGroup.id, OpinionGroup.disposition, length).where(*_reported(round_)))
+    return sorted(((row[0], str(row[1]), row[2]) for row in rows), key=lambda row: _place(row[0], row[1]))
 
 
-def rows_of(session: Session, round_: Round, *which: ColumnElement[bool], edition: int | None = None) -> list[Row]:
-    """Return the rows of some groups, without what leads to a person; unpublished, as they would be.
+def rows_of(session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None) -> list[Row]:
+    """Return the rows of the selected groups, with personal data masked.
 
-    Published effects get their status in `edition`, by default the current one.
+    For an unpublished round, the rows are a preview. Published effects get their status in `edition`, by default the
+    current one.
     """
-    over = veil_of(session, round_.document.id).over
+    mask_partners = veil_of(session, round_.document.id).over
     check, redactor = cache(lambda: EffectCheck(session, round_, edition)), cache(lambda: _redactor(session, round_))
-    drafts = None if round_.consultation.published_at else Drafts(session, round_)
-    effects, typed = defaultdict(list), cache(lambda text: PUBLIC_ANSWER.mask(over(text)) if text else text)
+    diff = None if round_.consultation.published_at else Drafts(session, round_)
+    effects, mask_answer = (
+        defaultdict(list),
+        cache(lambda text: PUBLIC_ANSWER.mask(mask_partners(text)) if text else text),
+    )
     unreleased = UnreleasedBaselines(session, round_, edition)
-    for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *which):
-        if proof := drafts.proof_of(effect) if drafts else kept_proof(effect):
-            status = None if drafts else check().status_of(effect)
+    for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *conditions):
+        if proof := diff.proof_of(effect) if diff else kept_proof(effect):
+            status = None if diff else check().status_of(effect)
             if status and status.loss:
                 status = replace(
                     status,
-                    lines=_masked(_masked(unreleased.hide_in(status.lines), redactor()), over),
-                    reason=typed(status.reason),
+                    lines=_masked(_masked(unreleased.hide_in(status.lines), redactor()), mask_partners),
+                    reason=mask_answer(status.reason),
                 )
-            name = over(proof.name) if effect.uid else typed(proof.name)
-            lines = _masked(unreleased.hide_in(proof.lines), over)
+            name = mask_partners(proof.name) if effect.uid else mask_answer(proof.name)
+            lines = _masked(unreleased.hide_in(proof.lines), mask_partners)
             effects[effect.group_id].append((replace(proof, name=name, lines=lines), status))
     skipped = bool(finished_with_skips(session, [round_.document]))
-    members = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
+    opinion_count = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (
         Row(
-            one.id, count, str(one.disposition), typed(one.topic) if one.about else PUBLIC.mask(over(one.topic)),
-            typed(one.reason), typed(one.passed_to), typed(one.reply) if one.passed_to else "", effects[one.id],
+            group.id,
+            count,
+            str(group.disposition),
+            mask_answer(group.topic) if group.about else PUBLIC.mask(mask_partners(group.topic)),
+            mask_answer(group.reason),
+            mask_answer(group.passed_to),
+            mask_answer(group.reply) if group.passed_to else "",
+            effects[group.id],
             skipped,
         )
-        for one, count in session.execute(select(OpinionGroup, members).where(*_reported(round_), *which))
-    )  # fmt: skip
-    return sorted(rows, key=lambda one: _place(one.id, one.disposition))
+        for group, count in session.execute(select(OpinionGroup, opinion_count).where(*_reported(round_), *conditions))
+    )
+    return sorted(rows, key=lambda row: _place(row.id, row.disposition))
 
 
 def released_in(session: Session, group_id: int) -> dict[int, int]:
-    """Return how long each released wording of a group is, by the id of the first opinion that has it."""
+    """Return the length of each distinct released text in a group, by the ID of the first opinion that has it."""
     first = func.min(Opinion.id)
-    wanted = select(first, func.length(Opinion.public_text)).group_by(Opinion.public_text).order_by(first.desc())
-    found = session.execute(wanted.where(Opinion.group_id == group_id, IS_IN, Opinion.public_text != ""))
-    return {row[0]: row[1] for row in found}
+    query = select(first, func.length(Opinion.public_text)).group_by(Opinion.public_text).order_by(first.desc())
+    rows = session.execute(query.where(Opinion.group_id == group_id, IS_IN, Opinion.public_text != ""))
+    return {row[0]: row[1] for row in rows}
 
 
 def written(proof: Proof) -> str:
-    """Return a proof as a published effect keeps it."""
+    """Return a proof as the JSON that a published effect stores."""
     return orjson.dumps([proof.name, [*map(tuple, proof.lines)]]).decode()
 
 
 def kept_proof(effect: Effect) -> Proof | None:
-    """Return what an effect was published with; None where it was not."""
+    """Return the proof with which an effect was published, or None if it was not published."""
     if not effect.proof:
         return None
     name, lines = orjson.loads(effect.proof)
@@ -132,11 +149,11 @@ def _place(group_id: int, disposition: str) -> tuple[int, int]:
 
 
 def _masked(lines: Sequence[Line], mask: Callable[[str], str]) -> list[Line]:
-    return [Line(one.label, mask(one.was), mask(one.now)) for one in lines]
+    return [Line(line.label, mask(line.was), mask(line.now)) for line in lines]
 
 
 def _redactor(session: Session, round_: Round) -> Callable[[str], str]:
-    """Return a function that removes the words that were struck from a round. Sealed editions still contain them."""
-    struck = select(OpinionAct.text).filter_by(consultation_id=round_.id, act="struck")
-    pattern = "|".join(map(re.escape, session.scalars(struck)))
+    """Return a function that removes a round's redacted phrases, which sealed editions still contain."""
+    phrases = select(OpinionAct.text).filter_by(consultation_id=round_.id, act="struck")
+    pattern = "|".join(map(re.escape, session.scalars(phrases)))
     return lambda text: re.sub(pattern, STRUCK, mended(text)) if pattern else text

@@ -31,7 +31,7 @@ class UnreleasedBaselines:
         self._edition = edition
 
     def hide_in(self, lines: Sequence[Line]) -> list[Line]:
-        """Return the lines with a mark in place of each such number."""
+        """Return the lines with a placeholder instead of each unreleased baseline."""
         return [Line(label, self._text(label, was), self._text(label, now)) for label, was, now in lines]
 
     def _text(self, label: str, text: str) -> str:
@@ -53,7 +53,7 @@ class UnreleasedBaselines:
         numbers = set()
         for content in filter(None, contents):
             public = without_unreleased_baselines(session, content)
-            for item in content.every(Indicator):
-                if item.body.baseline and public.items[item.uid].body != item.body:
-                    numbers.add(format_trimmed(item.body.baseline.value))
+            for indicator in content.every(Indicator):
+                if indicator.body.baseline and public.items[indicator.uid].body != indicator.body:
+                    numbers.add(format_trimmed(indicator.body.baseline.value))
         return numbers

@@ -1,4 +1,7 @@
-"""The job that gives each opinion the label of its near copies; it compares only what is new, and sorts nothing."""
+"""The job that finds clusters of near-duplicate opinions and stores each opinion's cluster label.
+
+The label is stored in `Opinion.alike`. The job compares only new opinions, and assigns no topics.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,8 @@ UNCOMPARED: Final = IS_IN & (Opinion.alike == "")
 IN_A_SET: Final = IS_IN & Opinion.alike.not_in(["", APART])
 
 _BATCH: Final = 250
-_INTERVAL: Final = dt.timedelta(seconds=20)  # a stream of opinions is compared in portions
+# the pause between jobs, so that a stream of opinions is compared in batches
+_INTERVAL: Final = dt.timedelta(seconds=20)
 _AFTER_FAILURE: Final = dt.timedelta(hours=1)
 _DUE: Final = select(Consultation.id).where(
     Consultation.published_at.is_(None),
@@ -43,7 +47,10 @@ class CompareOpinions:
 
 
 class Comparer(QueueRunner[CompareOpinions]):
-    """Compares in batches and stores each at once. Repeating a batch is harmless, so pages may call `compare` too."""
+    """The job that compares opinions in batches and commits each batch.
+
+    Repeating a batch is harmless, so web requests may also call `compare`.
+    """
 
     kind = "compare_opinions"
     payload_type = CompareOpinions
@@ -55,7 +62,7 @@ class Comparer(QueueRunner[CompareOpinions]):
         """Queue a job for each round with new opinions, which keeps that write out of citizens' requests."""
         with self._engine.reading() as read:
             rounds = read.session.scalars(_DUE).all()
-            rounds = [one for one in rounds if _may_repeat(self.find(read.session, str(one)), now)]
+            rounds = [round_id for round_id in rounds if _may_repeat(self.find(read.session, str(round_id)), now)]
         for round_id in rounds:
             with self._engine.unit_of_work() as uow:
                 self.enqueue(uow, CompareOpinions(round_id), key=str(round_id))
@@ -66,32 +73,34 @@ class Comparer(QueueRunner[CompareOpinions]):
         self.compare(payload.round_id)
 
     def compare(self, round_id: int, *, most: int | None = None) -> int:
-        """Compare the new opinions of a round, or about `most` of them; returns how many."""
-        own, sets, done = Opinion.consultation_id == round_id, Sets(), 0
-        firsts = select(func.min(Opinion.id)).where(own, IN_A_SET).group_by(Opinion.alike).correlate(None)
-        known = select(Opinion.text, Opinion.alike).where(Opinion.id.in_(firsts)).order_by(Opinion.id)
+        """Compare the new opinions of a round, stopping after about `limit`, and return how many were compared."""
+        in_round, clusters, done = Opinion.consultation_id == round_id, Sets(), 0
+        first_ids = select(func.min(Opinion.id)).where(in_round, IN_A_SET).group_by(Opinion.alike).correlate(None)
+        cluster_texts = select(Opinion.text, Opinion.alike).where(Opinion.id.in_(first_ids)).order_by(Opinion.id)
         with self._engine.reading() as read:
-            for text, label in read.session.execute(known.execution_options(yield_per=_BATCH)):
-                sets.add(text, label)
-        new = select(Opinion.id, Opinion.digest, Opinion.text).where(own, UNCOMPARED).order_by(Opinion.id)
+            for text, label in read.session.execute(cluster_texts.execution_options(yield_per=_BATCH)):
+                clusters.add(text, label)
+        uncompared = select(Opinion.id, Opinion.digest, Opinion.text).where(in_round, UNCOMPARED).order_by(Opinion.id)
         while not self._stopping.is_set() and (most is None or done < most):
             with self._engine.reading() as read:
-                rows = read.session.execute(new.limit(_BATCH)).all()
-            found = [
-                {"one": one, "seen": digest, "label": sets.place(text, digest_of(f"{one}/{digest}"))}
-                for one, digest, text in rows
+                rows = read.session.execute(uncompared.limit(_BATCH)).all()
+            updates = [
+                {"one": opinion_id, "seen": digest, "label": clusters.place(text, digest_of(f"{opinion_id}/{digest}"))}
+                for opinion_id, digest, text in rows
             ]
-            if found:
+            if updates:
                 with self._engine.unit_of_work() as uow:
                     lock(uow.session, round_of(uow.session, round_id), shared=True)
-                    uow.session.connection().execute(_KEEP, found)
-            done += len(found)
-            if len(found) < _BATCH:
+                    uow.session.connection().execute(_KEEP, updates)
+            done += len(updates)
+            if len(updates) < _BATCH:
                 break
         return done
 
 
-def _may_repeat(last: QueuedJob | None, now: dt.datetime) -> bool:
-    if last is None:
+def _may_repeat(last_job: QueuedJob | None, now: dt.datetime) -> bool:
+    if last_job is None:
         return True
-    return last.due_at is None and abs(now - last.changed_at) >= (_AFTER_FAILURE if last.error else _INTERVAL)
+    return last_job.due_at is None and abs(now - last_job.changed_at) >= (
+        _AFTER_FAILURE if last_job.error else _INTERVAL
+    )

@@ -1,4 +1,4 @@
-"""Near copies as they are proposed to a person, who joins them or keeps them apart."""
+"""Lists clusters of near-duplicate opinions, which a drafter then groups or keeps apart."""
 
 from __future__ import annotations
 
@@ -20,59 +20,68 @@ Pieces = list[tuple[str, str]]
 
 
 class Copies(NamedTuple):
-    """The unsorted opinions of a set, beside one of it that has a topic, if any has."""
+    """The unsorted opinions of a cluster. `beside` is a member that already has a topic, if there is one."""
 
     label: str
     size: int
     newest: int
-    lines: list[tuple[Opinion, int, Pieces]]  # a wording, how often it was sent, where it differs
+    lines: list[tuple[Opinion, int, Pieces]]  # each distinct text, its count and its differences
     beside: tuple[Opinion, Pieces] | None
 
     @property
     def unshown(self) -> int:
-        """How many are in none of the lines."""
-        return self.size - sum(times for _one, times, _cut in self.lines)
+        """The number of opinions that `lines` does not cover."""
+        return self.size - sum(count for _opinion, count, _segments in self.lines)
 
 
-def count_sets(session: Session, round_: Round, *which: ColumnElement[bool]) -> int:
-    """Return how many sets wait for a person."""
-    return session.scalars(select(func.count()).select_from(_waiting(round_, *which))).one()
+def count_sets(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> int:
+    """Return the number of clusters that await a drafter's decision."""
+    return session.scalars(select(func.count()).select_from(_waiting(round_, *conditions))).one()
 
 
 def sets(
-    session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int, lines: int
+    session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int, lines: int
 ) -> list[Copies]:
-    """Return a page of them, the largest first, each with so many wordings."""
-    waiting, found = _waiting(round_, *which), []
-    wanted = select(waiting).order_by(waiting.c.size.desc(), waiting.c.newest).offset(skip).limit(limit)
-    for label, size, newest, sorted_id in session.execute(wanted).all():
-        if own := unsorted(session, round_, Opinion.alike == label, Opinion.id <= newest, limit=lines):
-            other = session.get(Opinion, sorted_id) if sorted_id else None
-            texts = [one.text for one, _times in own]
-            first, *cut = differences([other.text if other else texts[0], *texts], round_.document.unit)
-            shown = [(*line, pieces) for line, pieces in zip(own, cut, strict=True)]
-            found.append(Copies(label, size, newest, shown, (other, first) if other else None))
-    return found
+    """Return a page of pending clusters, the largest first, each with at most `lines` distinct texts."""
+    pending, clusters = _waiting(round_, *conditions), []
+    query = select(pending).order_by(pending.c.size.desc(), pending.c.newest).offset(skip).limit(limit)
+    for label, size, newest, sorted_id in session.execute(query).all():
+        if members := unsorted(session, round_, Opinion.alike == label, Opinion.id <= newest, limit=lines):
+            sorted_opinion = session.get(Opinion, sorted_id) if sorted_id else None
+            texts = [opinion.text for opinion, _count in members]
+            reference_segments, *member_segments = differences(
+                [sorted_opinion.text if sorted_opinion else texts[0], *texts], round_.document.unit
+            )
+            rows = [(*member, segments) for member, segments in zip(members, member_segments, strict=True)]
+            clusters.append(
+                Copies(label, size, newest, rows, (sorted_opinion, reference_segments) if sorted_opinion else None)
+            )
+    return clusters
 
 
 def near_group(session: Session, round_: Round, group_id: int, *, lines: int) -> Copies | None:
-    """Return the largest set of which some are in a group, and others in none."""
-    its = select(Opinion.alike).where(Opinion.group_id == group_id).correlate(None)
-    which = (Opinion.alike.in_(its), UNSORTED | (Opinion.group_id == group_id))
-    return next(iter(sets(session, round_, *which, limit=1, lines=lines)), None)
+    """Return the largest cluster that has opinions in this group and also unsorted opinions."""
+    group_labels = select(Opinion.alike).where(Opinion.group_id == group_id).correlate(None)
+    conditions = (Opinion.alike.in_(group_labels), UNSORTED | (Opinion.group_id == group_id))
+    return next(iter(sets(session, round_, *conditions, limit=1, lines=lines)), None)
 
 
-def keep_apart(uow: UnitOfWork, round_: Round, *which: ColumnElement[bool]) -> int:
-    """Propose unsorted opinions as copies no more; returns how many. Raises as `begin_work` does."""
+def keep_apart(uow: UnitOfWork, round_: Round, *conditions: ColumnElement[bool]) -> int:
+    """Stop suggesting these unsorted opinions as duplicates, and return their number.
+
+    The errors of `begin_work` can be raised.
+    """
     begin_work(uow, round_)
-    parting = update(Opinion).where(Opinion.consultation_id == round_.id, UNSORTED, IN_A_SET, *which)
-    if count := len(uow.session.scalars(parting.values(alike=APART).returning(Opinion.id)).all()):
+    statement = update(Opinion).where(Opinion.consultation_id == round_.id, UNSORTED, IN_A_SET, *conditions)
+    if count := len(uow.session.scalars(statement.values(alike=APART).returning(Opinion.id)).all()):
         note(uow, round_, "kept_apart", count=count)
     return count
 
 
-def _waiting(round_: Round, *which: ColumnElement[bool]) -> Subquery:
-    size, has_topic = func.count().filter(UNSORTED), func.min(Opinion.id).filter(~UNSORTED)
-    wanted = select(Opinion.alike, size.label("size"), func.max(Opinion.id).label("newest"), has_topic.label("sorted"))
-    wanted = wanted.where(Opinion.consultation_id == round_.id, IN_A_SET, *which).group_by(Opinion.alike)
-    return wanted.having(size > 0, func.count() > 1).subquery()
+def _waiting(round_: Round, *conditions: ColumnElement[bool]) -> Subquery:
+    size, first_sorted_id = func.count().filter(UNSORTED), func.min(Opinion.id).filter(~UNSORTED)
+    query = select(
+        Opinion.alike, size.label("size"), func.max(Opinion.id).label("newest"), first_sorted_id.label("sorted")
+    )
+    query = query.where(Opinion.consultation_id == round_.id, IN_A_SET, *conditions).group_by(Opinion.alike)
+    return query.having(size > 0, func.count() > 1).subquery()

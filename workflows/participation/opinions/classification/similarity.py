@@ -1,4 +1,4 @@
-"""Which texts are near copies of each other, and where they differ."""
+"""Finds texts that are near-duplicates of each other, and marks where they differ."""
 
 from __future__ import annotations
 
@@ -19,18 +19,21 @@ from workflows.organization.geography import provinces_around
 FACT: Final = "fact"
 WORDS: Final = "words"
 
-_ALIKE: Final = 75  # of 100
-_RUN: Final = 10  # bytes: five letters
+_ALIKE: Final = 75  # out of 100
+_RUN: Final = 10  # five characters in UTF-16
 _SKETCH: Final = 32
-_COMMON: Final = 60  # a run that so many sets have tells nothing of further ones
+_COMMON: Final = 60  # a more common n-gram does not help to find candidates
 _CANDIDATES: Final = 12
-_CHANCE: Final = 3  # fewer equal letters in a row are equal by chance
+_CHANCE: Final = 3  # a shorter sequence of equal letters is a coincidence
 _LETTER: Final = re.compile(r"[เ-ไ]?.[\u0e30-\u0e3a\u0e47-\u0e4e]*", re.DOTALL)
 _BEFORE_A_PLACE: Final = ("ตำบล", "อำเภอ", "ต.", "อ.", "บ้าน", "ซอย", "ถนน", "วัด", "โรงเรียน", "ชุมชน", "ห้วย", "คลอง")
 
 
 class Sets:
-    """Sets of near copies, each known by one text; a new text is compared with a dozen, however many there are."""
+    """An index of clusters of near-duplicate texts, each represented by one text.
+
+    A new text is compared with at most `_CANDIDATES` clusters, however many there are.
+    """
 
     def __init__(self) -> None:
         self._texts: dict[str, str] = {}
@@ -38,49 +41,63 @@ class Sets:
         self._by_run: defaultdict[int, list[str]] = defaultdict(list)
 
     def add(self, text: str, label: str) -> None:
-        """Begin a set."""
-        plain = compared(text)
-        self._add(plain, _sketch(plain), label)
+        """Start a cluster with this text and label."""
+        normalised = compared(text)
+        self._add(normalised, _sketch(normalised), label)
 
     def place(self, text: str, label: str) -> str:
-        """Return the label of the set that a text is a copy in; where there is none, it begins one with this label."""
+        """Return the label of the cluster to which a text belongs. If there is none, start one with `label`."""
         from rapidfuzz import fuzz  # most processes never compare
 
-        if (plain := compared(text)) in self._labels:
-            return self._labels[plain]
-        runs = _sketch(plain)
-        shared = Counter(chain.from_iterable(self._by_run.get(run, ()) for run in runs))
-        near = ((fuzz.ratio(plain, self._texts[one]), one) for one, _count in shared.most_common(_CANDIDATES))
-        score, nearest = max(near, default=(0, ""))
+        if (normalised := compared(text)) in self._labels:
+            return self._labels[normalised]
+        ngrams = _sketch(normalised)
+        shared = Counter(chain.from_iterable(self._by_run.get(ngram, ()) for ngram in ngrams))
+        scores = (
+            (fuzz.ratio(normalised, self._texts[candidate]), candidate)
+            for candidate, _count in shared.most_common(_CANDIDATES)
+        )
+        score, nearest = max(scores, default=(0, ""))
         if score < _ALIKE:
-            self._add(plain, runs, label)
-        return self._labels.setdefault(plain, nearest)
+            self._add(normalised, ngrams, label)
+        return self._labels.setdefault(normalised, nearest)
 
-    def _add(self, plain: str, runs: list[int], label: str) -> None:
-        self._texts[label], self._labels[plain] = plain, label
-        for run in runs:
-            if len(self._by_run[run]) < _COMMON:
-                self._by_run[run].append(label)
+    def _add(self, normalised: str, ngrams: list[int], label: str) -> None:
+        self._texts[label], self._labels[normalised] = normalised, label
+        for ngram in ngrams:
+            if len(self._by_run[ngram]) < _COMMON:
+                self._by_run[ngram].append(label)
 
 
 def differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
-    """Cut texts into pieces: `FACT` is a number, place or "not" that some lack; `WORDS` differ from the first text."""
-    seen = [mended(text) for text in texts]
-    facts = [list(_facts(unit).finditer(text)) for text in seen]
-    said = [[fold(one[0]) for one in its] for its in facts]
-    spread = {fact for fact in set(chain(*said)) if len({its.count(fact) for its in said}) > 1}
-    cut = []
-    for text, its in zip(seen, facts, strict=True):
-        codes = _against(seen[0], text)
-        for one in (one for one in its if fold(one[0]) in spread):
+    """Split each text into segments, and mark how each segment differs from the other texts.
+
+    `FACT` marks a number, place or negation that some of the texts lack. `WORDS` marks any other difference from the
+    first text.
+    """
+    clean_texts = [mended(text) for text in texts]
+    facts = [list(_facts(unit).finditer(text)) for text in clean_texts]
+    facts_per_text = [[fold(match[0]) for match in matches] for matches in facts]
+    differing_facts = {
+        fact
+        for fact in set(chain(*facts_per_text))
+        if len({text_facts.count(fact) for text_facts in facts_per_text}) > 1
+    }
+    segmented = []
+    for text, matches in zip(clean_texts, facts, strict=True):
+        codes = _against(clean_texts[0], text)
+        for one in (one for one in matches if fold(one[0]) in differing_facts):
             codes[one.start() : one.end()] = [FACT] * len(one[0])
-        runs = groupby(zip(text, codes, strict=True), key=lambda pair: pair[1])
-        cut.append([("".join(sign for sign, _code in run), code) for code, run in runs])
-    return cut
+        segments = groupby(zip(text, codes, strict=True), key=lambda pair: pair[1])
+        segmented.append([("".join(character for character, _code in segment), code) for code, segment in segments])
+    return segmented
 
 
 def _against(first: str, text: str) -> list[str]:
-    """Return a code for each sign of a text; no vowel or tone is parted from its letter."""
+    """Return a code for each character of a text that says how it differs from `first`.
+
+    Vowels and tone marks always get the same code as their consonant.
+    """
     from rapidfuzz.distance import Levenshtein
 
     letters = _LETTER.findall(text)
@@ -93,14 +110,17 @@ def _against(first: str, text: str) -> list[str]:
     return codes
 
 
-def _sketch(plain: str) -> list[int]:
-    """Return a sample of a text's runs of letters that its copies mostly share."""
-    raw = plain.encode("utf-16-le")
-    return sorted({zlib.crc32(raw[at : at + _RUN]) for at in range(0, max(len(raw) - _RUN, 0) + 1, 2)})[:_SKETCH]
+def _sketch(normalised: str) -> list[int]:
+    """Return the smallest hashes of a text's n-grams. Near-duplicates share most of them."""
+    raw = normalised.encode("utf-16-le")
+    return sorted({zlib.crc32(raw[offset : offset + _RUN]) for offset in range(0, max(len(raw) - _RUN, 0) + 1, 2)})[
+        :_SKETCH
+    ]
 
 
 @lru_cache(maxsize=8)
 def _facts(unit: str) -> re.Pattern[str]:
+    """Return a pattern that matches numbers, the place names around a unit, and negations."""
     names = {address.split()[0].partition(".")[2] for address in names_within(provinces_around(unit))}
     places = [re.escape(name) for name in sorted(names, key=len, reverse=True) if len(name) > _CHANCE]
     return re.compile(rf"\d+(?:[.,/]\d+)*|(?:{'|'.join([*places, 'ไม่', 'คัดค้าน', 'ยกเลิก'])}){WORD_ENDS}")

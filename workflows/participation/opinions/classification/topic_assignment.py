@@ -1,4 +1,4 @@
-"""Opinions without a topic, wording by wording: a person puts many into topics in one act, and can undo it."""
+"""Lists unsorted opinions by distinct text, assigns them to topics in bulk, and undoes such assignments."""
 
 from __future__ import annotations
 
@@ -24,44 +24,52 @@ UNSORTED: Final = IS_IN & Opinion.group_id.is_(None)
 
 
 def count_wordings(session: Session, round_: Round) -> int:
-    """Return how many lines `unsorted` has."""
-    wanted = select(func.count(Opinion.digest.distinct())).where(Opinion.consultation_id == round_.id, UNSORTED)
-    return session.scalars(wanted).one()
+    """Return the number of distinct texts among the unsorted opinions."""
+    query = select(func.count(Opinion.digest.distinct())).where(Opinion.consultation_id == round_.id, UNSORTED)
+    return session.scalars(query).one()
 
 
 def unsorted(
-    session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int
+    session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return a page of wordings, as `firsts` does."""
-    return firsts(session, round_, UNSORTED, *which, skip=skip, limit=limit)
+    """Return a page of the distinct texts of unsorted opinions, in the format of `firsts`."""
+    return firsts(session, round_, UNSORTED, *conditions, skip=skip, limit=limit)
 
 
 def put(uow: UnitOfWork, round_: Round, chosen: Mapping[int, ColumnElement[bool]]) -> list[OpinionAct]:
-    """Put unsorted opinions into groups; returns the acts by which it is undone. Raises as `sort_into` does."""
+    """Put unsorted opinions into groups, and return the history entries with which this can be undone.
+
+    The errors of `sort_into` can be raised.
+    """
     begin_work(uow, round_)
-    acts = []
-    for group_id, which in chosen.items():
+    actions = []
+    for group_id, condition in chosen.items():
         group = get_group(uow.session, round_, group_id)
-        wanted = select(Opinion.id).where(Opinion.consultation_id == round_.id, UNSORTED, which)
-        if ids := uow.session.scalars(wanted).all():
-            regroup(uow.session, round_, group, UNSORTED, which)
-            acts.append(note(uow, round_, "sorted", count=len(ids), text=numbered(ids), group_id=group_id))
+        query = select(Opinion.id).where(Opinion.consultation_id == round_.id, UNSORTED, condition)
+        if ids := uow.session.scalars(query).all():
+            regroup(uow.session, round_, group, UNSORTED, condition)
+            actions.append(note(uow, round_, "sorted", count=len(ids), text=numbered(ids), group_id=group_id))
     uow.session.flush()
-    return acts
+    return actions
 
 
 def undo(uow: UnitOfWork, round_: Round, act_ids: Collection[int]) -> int:
-    """Take out what acts of `put` have put in and is still there; a topic that nothing is left of goes."""
+    """Remove opinions from the groups to which `put` assigned them, and return how many were still there.
+
+    A group that is left without opinions, an answer and an assigned office is deleted.
+    """
     begin_work(uow, round_)
-    wanted = select(OpinionAct.text, OpinionGroup).join(OpinionGroup, OpinionGroup.id == OpinionAct.group_id)
-    wanted = wanted.where(OpinionAct.consultation_id == round_.id, OpinionAct.act == "sorted")
-    moved, left = 0, set()
-    for text, group in uow.session.execute(wanted.where(OpinionAct.id.in_(act_ids))).all():
-        runs = re.findall(r"#(\d+)(?:–(\d+))?", text)
-        for ids in in_parts([one for first, last in runs for one in range(int(first), int(last or first) + 1)]):
+    query = select(OpinionAct.text, OpinionGroup).join(OpinionGroup, OpinionGroup.id == OpinionAct.group_id)
+    query = query.where(OpinionAct.consultation_id == round_.id, OpinionAct.act == "sorted")
+    moved, affected_groups = 0, set()
+    for text, group in uow.session.execute(query.where(OpinionAct.id.in_(act_ids))).all():
+        id_ranges = re.findall(r"#(\d+)(?:–(\d+))?", text)
+        for ids in in_parts(
+            [opinion_id for first, last in id_ranges for opinion_id in range(int(first), int(last or first) + 1)]
+        ):
             moved += sort_into(uow, round_, None, Opinion.group_id == group.id, Opinion.id.in_(ids))
-            left.add(group)
-    for group in left:
+            affected_groups.add(group)
+    for group in affected_groups:
         if not (group.disposition or group.owner or count_members(uow.session, group.id).opinions):
             dissolve(uow, round_, group.id, into=None, revision=group.revision)
     return moved

@@ -1,4 +1,4 @@
-"""The register of a round as it may leave the office: nothing of persons, and no words that are not let in."""
+"""Exports a round's opinions without personal data, and without the texts of those not admitted."""
 
 from __future__ import annotations
 
@@ -38,20 +38,32 @@ class Exported:
 
 
 def exported(session: Session, round_: Round) -> Iterator[Exported]:
-    """Yield all opinions in the order in which they entered; a released text comes as it was released."""
-    names = veil_of(session, round_.document.id)
-    shown, typed, answer = cache(names.over), cache(PUBLIC.mask), cache(PUBLIC_ANSWER.mask)
-    wanted = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
-    wanted = wanted.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
-    for one, group in session.execute(wanted.execution_options(yield_per=1_000)):
-        about = one.on_what if one.about else typed(one.on_what)
-        said = {"about": about, "text": one.public_text or PUBLIC.mask(one.text), "reason": answer(one.reason)}
-        if one.public_text == "":  # a person has read it, and it is not to be shown
-            said |= {"text": "", "about": about if one.about else ""}
-        if one.group_id:
-            said |= {"topic": typed(group.topic), "passed_to": answer(group.passed_to), "reply": answer(group.reply)}
+    """Yield all opinions in order of entry. A released opinion has the text that was released."""
+    partner_mask = veil_of(session, round_.document.id)
+    mask_partners, mask_text, mask_answer = cache(partner_mask.over), cache(PUBLIC.mask), cache(PUBLIC_ANSWER.mask)
+    query = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
+    query = query.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
+    for opinion, group in session.execute(query.execution_options(yield_per=1_000)):
+        about = opinion.on_what if opinion.about else mask_text(opinion.on_what)
+        texts = {
+            "about": about,
+            "text": opinion.public_text or PUBLIC.mask(opinion.text),
+            "reason": mask_answer(opinion.reason),
+        }
+        if opinion.public_text == "":  # A drafter has decided that the text must not be shown.
+            texts |= {"text": "", "about": about if opinion.about else ""}
+        if opinion.group_id:
+            texts |= {
+                "topic": mask_text(group.topic),
+                "passed_to": mask_answer(group.passed_to),
+                "reply": mask_answer(group.reply),
+            }
         yield Exported(
-            id=mark_of(round_, one.id), received=day_of(one.given_at), sector=one.sector, way=one.way, state=one.state,
-            disposition=one.disposition or "",
-            **{name: shown(text) for name, text in said.items() if one.state == OpinionState.IN},
-        )  # fmt: skip
+            id=mark_of(round_, opinion.id),
+            received=day_of(opinion.given_at),
+            sector=opinion.sector,
+            way=opinion.way,
+            state=opinion.state,
+            disposition=opinion.disposition or "",
+            **{name: mask_partners(text) for name, text in texts.items() if opinion.state == OpinionState.IN},
+        )

@@ -1,4 +1,7 @@
-"""Takes a list of opinions into a round: what is new enters, what the round has is found again, the rest is named."""
+"""Imports a list of opinions into a round.
+
+New rows are added, rows that the round already has are recognised, and invalid rows are reported.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +47,7 @@ _IMPORTED: Final = "imported"
 
 
 class Fate(StrEnum):
-    """What becomes of a line."""
+    """The outcome of importing one row."""
 
     NEW = "new"
     KNOWN = "known"
@@ -57,154 +60,170 @@ NOT_TAKEN: Final = frozenset({Fate.NO_TEXT, Fate.TOO_LONG})
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A row of a list as it may be kept: nobody's name is in it."""
+    """A row of an imported list. Names have been removed from it, so it can be stored."""
 
     at: Place
     heard: Heard
-    known_by: str  # hashes of its text and of each cell beside that, blanks between; "-" for an empty cell
+    known_by: str  # space-separated hashes of the text and of each other cell, with "-" for an empty cell
+    # The opinion's `mark_of`, if the row comes from an export.
     mark: str
 
 
 @dataclass(frozen=True, slots=True)
 class Proposed:
-    """A line with what becomes of it, and the object that it is about."""
+    """A row with its import outcome and the UID of the content object that it is about."""
 
     line: Line
     fate: Fate
     about: str | None
-    is_repeated: bool  # the register has these words already
+    is_repeated: bool  # the register already has an opinion with this text
 
 
 class FileLines(list[Line]):
-    """The lines of a file with its interpretation, so that `take` can refuse them while a question is open."""
+    """The rows of a file with its interpretation, so that `take` can refuse them while a question is open."""
 
     def __init__(self, interpretation: Interpretation) -> None:
         super().__init__()
         self.interpretation = interpretation
 
 
-def lines_of(read: OpinionList, way: Way) -> FileLines:
-    """Return the lines of a file; `way` is that of those which name none."""
-    lines, subject = FileLines(read.interpretation), cache(compared)
-    for one in read.lines:
-        day: dt.date | None = one.received.first if one.received else None
-        heard = Heard(
-            text=one.nameless, way=one.way or way.value, day=day, sector=one.sector or "", on_what=tidy(one.about)
+def lines_of(opinion_list: OpinionList, default_way: Way) -> FileLines:
+    """Return the rows of a file. `default_way` is the channel for rows that do not name one."""
+    rows, normalise_subject = FileLines(opinion_list.interpretation), cache(compared)
+    for source_row in opinion_list.lines:
+        day: dt.date | None = source_row.received.first if source_row.received else None
+        entry = Heard(
+            text=source_row.nameless,
+            way=source_row.way or default_way.value,
+            day=day,
+            sector=source_row.sector or "",
+            on_what=tidy(source_row.about),
         )
-        words, cells = one.digest or digest_of(one.text), (day, one.sector, subject(one.about), one.way)
-        beside = (hashlib.sha256(f"{words}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
-        lines.append(Line(one.at, heard, " ".join([words, *beside]), one.mark))
-    return lines
+        text_hash, cells = (
+            source_row.digest or digest_of(source_row.text),
+            (day, source_row.sector, normalise_subject(source_row.about), source_row.way),
+        )
+        cell_hashes = (hashlib.sha256(f"{text_hash}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
+        rows.append(Line(source_row.at, entry, " ".join([text_hash, *cell_hashes]), source_row.mark))
+    return rows
 
 
 def mark_of(round_: Round, opinion_id: int) -> str:
-    """Return by what an exported opinion is known when its file comes back."""
+    """Return the reference by which an exported opinion is recognised when its file is imported again."""
     return f"{round_.key}#{opinion_id}"
 
 
-def preview(session: Session, round_: Round, lines: Sequence[Line]) -> list[Proposed]:
-    """Tell what would become of each line.
+def preview(session: Session, round_: Round, rows: Sequence[Line]) -> list[Proposed]:
+    """Return the outcome that importing each row would have.
 
     Raises:
         RoundNotOpen: The answers are closed.
     """
     ensure_open(round_)
-    known, about = _known(session, round_, lines), cache(Subjects(session, round_).find)
-    said = set(session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_IN)))
+    known_indexes, find_subject = _known(session, round_, rows), cache(Subjects(session, round_).find)
+    existing_digests = set(session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_IN)))
     return [
         Proposed(
-            line,
-            Fate.KNOWN if index in known else _fate(line.heard),
-            about(line.heard.on_what),
-            line.known_by.partition(" ")[0] in said,
+            row,
+            Fate.KNOWN if index in known_indexes else _fate(row.heard),
+            find_subject(row.heard.on_what),
+            row.known_by.partition(" ")[0] in existing_digests,
         )
-        for index, line in enumerate(lines)
+        for index, row in enumerate(rows)
     ]
 
 
 def take(
-    uow: UnitOfWork, round_: Round, lines: Sequence[Line], tell: Callable[[int, int], None] = lambda _done, _all: None
+    uow: UnitOfWork, round_: Round, lines: Sequence[Line], tell: Callable[[int, int], None] = lambda _done, _total: None
 ) -> list[Proposed]:
-    """Let the new lines enter, and tell how far that has come; raises as `begin_bringing` does."""
+    """Add the new rows to the register, and return the outcome of every row.
+
+    The errors of `begin_bringing` can be raised.
+    """
     begin_bringing(uow, round_)
     if isinstance(lines, FileLines):
         require_answered(lines.interpretation)
-    proposed = preview(uow.session, round_, lines)
-    new = [one for one in proposed if one.fate is Fate.NEW]
-    if not new:
-        return proposed
-    act = note(uow, round_, _IMPORTED, count=len(new))
+    preview_rows = preview(uow.session, round_, lines)
+    new_rows = [row for row in preview_rows if row.fate is Fate.NEW]
+    if not new_rows:
+        return preview_rows
+    action = note(uow, round_, _IMPORTED, count=len(new_rows))
     uow.session.flush()
-    for start in range(0, len(new), _AT_ONCE):
-        part = [
+    for start in range(0, len(new_rows), _AT_ONCE):
+        batch = [
             as_new(
                 uow,
-                one.line.heard,
+                row.line.heard,
                 channel=LISTED,
-                about=one.about,
-                once=f"{one.line.known_by}:{act.id}:{secrets.token_hex(8)}",
+                about=row.about,
+                once=f"{row.line.known_by}:{action.id}:{secrets.token_hex(8)}",
             )
-            for one in new[start : start + _AT_ONCE]
+            for row in new_rows[start : start + _AT_ONCE]
         ]
-        tell(start + len(enter(uow.session, round_, part)), len(new))
-    return proposed
+        tell(start + len(enter(uow.session, round_, batch)), len(new_rows))
+    return preview_rows
 
 
 def imports_of(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
-    """Return the latest imports that are not taken back, each with its first opinion."""
-    acts = select(OpinionAct).filter_by(consultation_id=round_.id, act=_IMPORTED).order_by(OpinionAct.id.desc())
-    found = (
-        (one, session.scalar(imported_by(round_, one.id).limit(1)))
-        for one in session.scalars(acts.limit(_LATEST)).all()
+    """Return the latest imports that have not been undone, each with its first opinion."""
+    actions = select(OpinionAct).filter_by(consultation_id=round_.id, act=_IMPORTED).order_by(OpinionAct.id.desc())
+    imports = (
+        (action, session.scalar(imported_by(round_, action.id).limit(1)))
+        for action in session.scalars(actions.limit(_LATEST)).all()
     )
-    return [(act, first) for act, first in found if first]
+    return [(action, first) for action, first in imports if first]
 
 
 def imports_without_file(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
-    """Return the latest imports that cannot be undone from a stored file, because they are older than those."""
-    latest = {dump(OpinionRecord(act.id)): (act, first) for act, first in imports_of(session, round_)}
+    """Return the latest imports that have no stored file, because they were made before files were stored."""
+    latest = {dump(OpinionRecord(action.id)): (action, first) for action, first in imports_of(session, round_)}
     records = select(StoredImport.undo).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
     stored = set(session.scalars(records.where(StoredImport.undo.in_(latest))))
-    return [one for record, one in latest.items() if record not in stored]
+    return [action_and_opinion for record, action_and_opinion in latest.items() if record not in stored]
 
 
-def first_entered_at(session: Session, round_: Round, which: ColumnElement[bool]) -> dt.datetime | None:
-    """Return when the first of some opinions arrived. An imported one arrived with its import, whatever its date."""
-    among = (Opinion.consultation_id == round_.id, which)
+def first_entered_at(session: Session, round_: Round, condition: ColumnElement[bool]) -> dt.datetime | None:
+    """Return when the first matching opinion arrived. For an imported opinion, this is the time of the import."""
+    conditions = (Opinion.consultation_id == round_.id, condition)
     is_imported = (Opinion.channel == LISTED) & Opinion.once.like("%:%:%") & Opinion.once.is_not(None)
-    times = [session.scalar(select(func.min(Opinion.given_at)).where(*among, ~is_imported))]
-    if once := session.scalar(select(Opinion.once).where(*among, is_imported).order_by(Opinion.id).limit(1)):
-        times.append(session.scalar(select(OpinionAct.at).filter_by(id=int(once.split(":")[-2]))))
+    times = [session.scalar(select(func.min(Opinion.given_at)).where(*conditions, ~is_imported))]
+    if idempotency_key := session.scalar(
+        select(Opinion.once).where(*conditions, is_imported).order_by(Opinion.id).limit(1)
+    ):
+        times.append(session.scalar(select(OpinionAct.at).filter_by(id=int(idempotency_key.split(":")[-2]))))
     return min(filter(None, times), default=None)
 
 
-def take_back(uow: UnitOfWork, round_: Round, act_id: int) -> int:
-    """Withhold what an import has added, as entered by mistake, and forget its lines.
+def take_back(uow: UnitOfWork, round_: Round, action_id: int) -> int:
+    """Withhold an import's opinions as entered by mistake, so that the same rows count as new again.
 
-    Raises `ImportInUse` if an opinion has been grouped, answered or published, and otherwise what `take` raises.
+    Raise `ImportInUse` if an opinion has been grouped, answered or published. The errors of `begin_bringing` can also
+    be raised.
     """
     begin_bringing(uow, round_)
-    require_unused(dependencies_of(uow.session, round_, act_id))
+    require_unused(dependencies_of(uow.session, round_, action_id))
     imports = select(StoredImport).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
-    if stored := uow.session.scalar(imports.filter_by(undo=dump(OpinionRecord(act_id)))):
+    if stored := uow.session.scalar(imports.filter_by(undo=dump(OpinionRecord(action_id)))):
         mark_undone(uow, stored)
-    its = imported_by(round_, act_id).with_only_columns(Opinion.id).correlate(None)
-    ids = uow.session.scalars(update(Opinion).where(Opinion.id.in_(its)).values(once=None).returning(Opinion.id)).all()
+    imported_ids = imported_by(round_, action_id).with_only_columns(Opinion.id).correlate(None)
+    ids = uow.session.scalars(
+        update(Opinion).where(Opinion.id.in_(imported_ids)).values(once=None).returning(Opinion.id)
+    ).all()
     return withhold(uow, round_, ids, MISTAKE, UNDO_REASON)
 
 
-def undo_record(session: Session, round_: Round, taken: Sequence[Proposed]) -> OpinionRecord:
+def undo_record(session: Session, round_: Round, rows: Sequence[Proposed]) -> OpinionRecord:
     """Return the record of the import that `take` has just made in this transaction."""
     newest = select(func.max(OpinionAct.id)).filter_by(consultation_id=round_.id, act=_IMPORTED)
-    return OpinionRecord(session.scalar(newest) if any(one.fate is Fate.NEW for one in taken) else None)
+    return OpinionRecord(session.scalar(newest) if any(row.fate is Fate.NEW for row in rows) else None)
 
 
-def dependencies_of(session: Session, round_: Round, act_id: int) -> Iterator[Dependency]:
+def dependencies_of(session: Session, round_: Round, action_id: int) -> Iterator[Dependency]:
     """Yield the opinions of an import that have been grouped, answered or published."""
     used = Opinion.group_id.is_not(None) | Opinion.disposition.is_not(None) | (Opinion.public_text != "")
-    for one in session.scalars(imported_by(round_, act_id).where(IS_IN, used)):
-        use = Use.PUBLISHED if one.public_text else Use.ANSWERED if one.disposition else Use.GROUPED
-        yield Dependency(use, excerpt(round_, one))
+    for opinion in session.scalars(imported_by(round_, action_id).where(IS_IN, used)):
+        use = Use.PUBLISHED if opinion.public_text else Use.ANSWERED if opinion.disposition else Use.GROUPED
+        yield Dependency(use, excerpt(round_, opinion))
 
 
 def excerpt(round_: Round, opinion: Opinion) -> str:
@@ -213,37 +232,45 @@ def excerpt(round_: Round, opinion: Opinion) -> str:
     return f"#{opinion.id} {text[:_EXCERPT]}{'…' if len(text) > _EXCERPT else ''}"
 
 
-def imported_by(round_: Round, act_id: int) -> Select[Opinion]:
+def imported_by(round_: Round, action_id: int) -> Select[Opinion]:
     """Return the query for the opinions that an import has added."""
-    wanted = select(Opinion).filter_by(consultation_id=round_.id, channel=LISTED).order_by(Opinion.id)
-    return wanted.where(Opinion.once.contains(f":{act_id}:"))
+    query = select(Opinion).filter_by(consultation_id=round_.id, channel=LISTED).order_by(Opinion.id)
+    return query.where(Opinion.once.contains(f":{action_id}:"))
 
 
-def _fate(heard: Heard) -> Fate:
-    if len(heard.text) > LONGEST or len(heard.on_what) > LONGEST_SUBJECT:
+def _fate(entry: Heard) -> Fate:
+    if len(entry.text) > LONGEST or len(entry.on_what) > LONGEST_SUBJECT:
         return Fate.TOO_LONG
-    return Fate.NEW if heard.text.strip() else Fate.NO_TEXT
+    return Fate.NEW if entry.text.strip() else Fate.NO_TEXT
 
 
-def _known(session: Session, round_: Round, lines: Sequence[Line]) -> set[int]:
-    """Pair lines with opinions, one with one: by their mark, by all cells, then by the cells that both have."""
-    rows = session.execute(select(Opinion.id, Opinion.channel, Opinion.once).filter_by(consultation_id=round_.id))
-    kept = {mark_of(round_, one.id): (one.once or "") if one.channel == LISTED else "" for one in rows}
-    known = {index for index, line in enumerate(lines) if kept.pop(line.mark, None) is not None}
-    free: defaultdict[str, Counter[str]] = defaultdict(Counter)
-    for once in kept.values():
-        words, _blank, cells = once.partition(":")[0].partition(" ")
-        free[words][cells] += 1
+def _known(session: Session, round_: Round, rows: Sequence[Line]) -> set[int]:
+    """Return the indexes of the rows that the register already has.
+
+    Each opinion matches at most one row: first by its export reference, then by all cells, and then by the cells that
+    are filled in both.
+    """
+    opinions = session.execute(select(Opinion.id, Opinion.channel, Opinion.once).filter_by(consultation_id=round_.id))
+    keys_by_reference = {
+        mark_of(round_, opinion.id): (opinion.once or "") if opinion.channel == LISTED else "" for opinion in opinions
+    }
+    known_indexes = {index for index, row in enumerate(rows) if keys_by_reference.pop(row.mark, None) is not None}
+    unmatched: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for key in keys_by_reference.values():
+        text_hash, _blank, cells = key.partition(":")[0].partition(" ")
+        unmatched[text_hash][cells] += 1
     for is_exact in (True, False):
-        for index in sorted(set(range(len(lines))) - known):
-            words, _blank, cells = lines[index].known_by.partition(" ")
-            alike = free[words]
-            found = cells if is_exact else next((one for one in alike if alike[one] and _agree(one, cells)), "")
-            if alike[found]:
-                alike[found] -= 1
-                known.add(index)
-    return known
+        for index in sorted(set(range(len(rows))) - known_indexes):
+            text_hash, _blank, cells = rows[index].known_by.partition(" ")
+            counts = unmatched[text_hash]
+            match = (
+                cells if is_exact else next((other for other in counts if counts[other] and _agree(other, cells)), "")
+            )
+            if counts[match]:
+                counts[match] -= 1
+                known_indexes.add(index)
+    return known_indexes
 
 
 def _agree(cells: str, others: str) -> bool:
-    return all(one == other or "-" in (one, other) for one, other in zip(cells.split(), others.split(), strict=True))
+    return all(cell == other or "-" in (cell, other) for cell, other in zip(cells.split(), others.split(), strict=True))

@@ -1,4 +1,4 @@
-"""Opinions that an official brings in for others: keyed and corrected one by one, each with a receipt on paper."""
+"""Lets officials enter and correct opinions on behalf of their senders, and issue paper receipts."""
 
 from __future__ import annotations
 
@@ -28,6 +28,7 @@ from workflows.plans.states import OpinionState, Sector, Way
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The values of `Opinion.channel` for opinions that were typed in and that were imported from a list.
 KEYED, LISTED = "keyed", "list"
 KEYED_WAYS: Final = (Way.PAPER, Way.MEETING, Way.LINE, Way.AGENCY, Way.INVITED)
 _OLDEST: Final = dt.timedelta(days=731)
@@ -35,7 +36,10 @@ _OLDEST: Final = dt.timedelta(days=731)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Heard:
-    """What is written down of an opinion; `day` is when it came."""
+    """An opinion as an official enters it.
+
+    `day` is the day on which it was received, `way` the channel through which it came, and `on_what` its subject.
+    """
 
     text: str
     way: str
@@ -45,23 +49,30 @@ class Heard:
     office: str = ""
 
     @classmethod
-    def of(cls, one: Opinion) -> Heard:
-        """Return what stands in the register."""
-        day = day_of(one.given_at)
-        return cls(text=one.text, way=one.way, day=day, sector=one.sector, on_what=one.on_what, office=one.speaker)
+    def of(cls, opinion: Opinion) -> Heard:
+        """Return the entry for a stored opinion."""
+        day = day_of(opinion.given_at)
+        return cls(
+            text=opinion.text,
+            way=opinion.way,
+            day=day,
+            sector=opinion.sector,
+            on_what=opinion.on_what,
+            office=opinion.speaker,
+        )
 
     @property
     def stamp(self) -> str:
-        """What changes with any of it."""
+        """A hash that changes when any field changes."""
         return hmac.digest(b"", ascii(self).encode(), "sha256").hex()[:24]
 
 
 def begin_bringing(uow: UnitOfWork, round_: Round) -> None:
-    """Lock a round for one of its drafters, so that nothing enters twice.
+    """Lock a round for one of its drafters, so that no opinion is entered twice.
 
     Raises:
-        NotAuthorized: The actor is none of them.
-        RoundNotOpen: Its answers are closed.
+        NotAuthorized: The actor is not a drafter.
+        RoundNotOpen: The round's answers are closed.
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)
@@ -69,111 +80,141 @@ def begin_bringing(uow: UnitOfWork, round_: Round) -> None:
 
 
 def ensure_open(round_: Round) -> None:
-    """Raise `RoundNotOpen` where nothing enters any more."""
+    """Raise `RoundNotOpen` if the round no longer accepts opinions."""
     if not round_.takes_opinions:
         raise RoundNotOpen(round=round_.key)
 
 
 def _doubts(text: str) -> list[str]:
-    """Return what a person looks at before a text is released."""
+    """Return the kinds of sensitive content that a moderator must check before a text is released."""
     return list(dict.fromkeys([*SCREENING.kinds_in(text), *([NAME] if NO_NAME in text else [])]))
 
 
-def as_new(uow: UnitOfWork, heard: Heard, *, channel: str, about: str | None, once: str | None) -> NewOpinion:
-    """Return what enters: an official vouches for it, so doubts only mark it, but a threat is held."""
-    doubts = _doubts(heard.text)
-    given = moment_of(heard.day, OFFICE_OPENS) if heard.day and heard.day != day_of(uow.now) else uow.now
+def as_new(uow: UnitOfWork, entry: Heard, *, channel: str, about: str | None, once: str | None) -> NewOpinion:
+    """Convert an entry into a new opinion.
+
+    An official vouches for the entry, so screening flags are only recorded. A threat is still held for moderation.
+    """
+    flags = _doubts(entry.text)
+    received_at = moment_of(entry.day, OFFICE_OPENS) if entry.day and entry.day != day_of(uow.now) else uow.now
     return NewOpinion(
-        text=heard.text, way=Way(heard.way), channel=channel, given_at=given, sector=heard.sector, speaker=heard.office,
-        on_what=heard.on_what, about=about, once=once, held_for=" ".join(doubts), entered_by=uow.actor.id,
-        state=OpinionState.HELD if THREAT in doubts else OpinionState.IN,
-    )  # fmt: skip
+        text=entry.text,
+        way=Way(entry.way),
+        channel=channel,
+        given_at=received_at,
+        sector=entry.sector,
+        speaker=entry.office,
+        on_what=entry.on_what,
+        about=about,
+        once=once,
+        held_for=" ".join(flags),
+        entered_by=uow.actor.id,
+        state=OpinionState.HELD if THREAT in flags else OpinionState.IN,
+    )
 
 
-def key_in(uow: UnitOfWork, round_: Round, heard: Heard, *, form: str) -> Opinion:
-    """Keep an opinion; the same one from the same `form` again is that one. Raises also as `begin_bringing` does.
+def key_in(uow: UnitOfWork, round_: Round, entry: Heard, *, form: str) -> Opinion:
+    """Store an opinion. If the same `form` submits the same entry again, return the existing opinion.
+
+    The errors of `begin_bringing` can also be raised.
 
     Raises:
         OpinionRefused: The text is empty or too long.
-        KeyingRefused: Way, sector or day cannot be.
+        KeyingRefused: The channel, sector or day is invalid.
     """
     begin_bringing(uow, round_)
-    once = f"{KEYED}:{digest_of(form)}:{heard.stamp}"
-    if known := uow.session.scalar(select(Opinion).filter_by(consultation_id=round_.id, once=once)):
-        return known
-    return enter(uow.session, round_, [replace(_checked(uow, round_, heard), once=once)])[0]
+    idempotency_key = f"{KEYED}:{digest_of(form)}:{entry.stamp}"
+    if existing := uow.session.scalar(select(Opinion).filter_by(consultation_id=round_.id, once=idempotency_key)):
+        return existing
+    return enter(uow.session, round_, [replace(_checked(uow, round_, entry), once=idempotency_key)])[0]
 
 
 def brought(round_: Round) -> Select[Opinion]:
-    """Return the query of what officials have keyed or imported, unless it was withheld or withdrawn since."""
-    stands = Opinion.state.in_([OpinionState.IN, OpinionState.HELD])
-    return select(Opinion).where(Opinion.consultation_id == round_.id, stands, Opinion.channel.in_([KEYED, LISTED]))
+    """Return the query for the opinions that officials typed in or imported, except withheld and withdrawn ones."""
+    is_active = Opinion.state.in_([OpinionState.IN, OpinionState.HELD])
+    return select(Opinion).where(Opinion.consultation_id == round_.id, is_active, Opinion.channel.in_([KEYED, LISTED]))
 
 
 def get_brought(session: Session, round_: Round, opinion_id: int) -> Opinion:
-    """Return one of them.
+    """Return an opinion that an official typed in or imported.
 
     Raises:
-        PlanNotFound: It is none: no official changes what people have written themselves.
+        PlanNotFound: There is no such opinion. Officials cannot edit opinions that senders wrote themselves.
     """
-    found = session.scalar(brought(round_).where(Opinion.id == opinion_id))
-    if found is None:
+    opinion = session.scalar(brought(round_).where(Opinion.id == opinion_id))
+    if opinion is None:
         raise PlanNotFound(f"Expected a keyed or imported opinion {opinion_id} in {round_.key}, but there is none.")
-    return found
+    return opinion
 
 
 def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, seen: str | None) -> None:
-    """Mend what was written down; other words lose group, answer and release. Raises also as `key_in` does.
+    """Correct an entry. If the text changes, the opinion loses its group, its answer and its public text.
+
+    The errors of `key_in` can also be raised.
 
     Raises:
-        OpinionChanged: Its stamp is no longer `seen`.
+        OpinionChanged: The stored entry's `stamp` is no longer `seen`.
     """
     begin_bringing(uow, round_)
-    one = get_brought(uow.session, round_, opinion_id)
-    if heard == (before := Heard.of(one)):
+    opinion = get_brought(uow.session, round_, opinion_id)
+    if heard == (before := Heard.of(opinion)):
         return
-    new = _checked(uow, round_, heard, before)
+    corrected = _checked(uow, round_, heard, before)
     if seen not in {None, before.stamp}:
         raise OpinionChanged
-    if new.text != one.text:
-        regroup(uow.session, round_, None, Opinion.id == one.id)
-        one.text, one.digest, one.public_text = new.text, digest_of(new.text), None
-        one.state, one.held_for, one.alike = new.state, new.held_for, ""
-    one.way, one.sector, one.speaker, one.given_at = new.way, new.sector, new.speaker, new.given_at
-    one.on_what, one.about = new.on_what, new.about
-    note(uow, round_, "corrected", count=1, text=str(one.id))
+    if corrected.text != opinion.text:
+        regroup(uow.session, round_, None, Opinion.id == opinion.id)
+        opinion.text, opinion.digest, opinion.public_text = corrected.text, digest_of(corrected.text), None
+        opinion.state, opinion.held_for, opinion.alike = corrected.state, corrected.held_for, ""
+    opinion.way, opinion.sector, opinion.speaker, opinion.given_at = (
+        corrected.way,
+        corrected.sector,
+        corrected.speaker,
+        corrected.given_at,
+    )
+    opinion.on_what, opinion.about = corrected.on_what, corrected.about
+    note(uow, round_, "corrected", count=1, text=str(opinion.id))
 
 
 def give_slips(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> None:
-    """Let a drafter give receipts to those that have none; that is noted, since a receipt can withdraw its opinion."""
+    """Issue receipts for the opinions that have none. The actor must be a drafter.
+
+    The action is recorded in the history, because anyone with a receipt can withdraw its opinion.
+    """
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    if new := [one for one in opinions if slip_of(uow.session, one, secret) is None]:
-        for one in new:
-            receipts.issue(uow.session, one, _code(one, secret))
-        note(uow, round_, "receipts", count=len(new), text=" ".join(str(one.id) for one in new))
+    if without_receipt := [opinion for opinion in opinions if slip_of(uow.session, opinion, secret) is None]:
+        for opinion in without_receipt:
+            receipts.issue(uow.session, opinion, _code(opinion, secret))
+        note(
+            uow,
+            round_,
+            "receipts",
+            count=len(without_receipt),
+            text=" ".join(str(opinion.id) for opinion in without_receipt),
+        )
 
 
-def slip_of(session: Session, one: Opinion, secret: str) -> str | None:
-    """Return the code of the receipt on paper, where one was given under this key of the installation."""
-    code = _code(one, secret)
+def slip_of(session: Session, opinion: Opinion, secret: str) -> str | None:
+    """Return the code of an opinion's paper receipt, if one was issued with this secret key."""
+    code = _code(opinion, secret)
     return code if receipts.find_opinion(session, code) else None
 
 
-def _code(one: Opinion, secret: str) -> str:
-    return receipts.code_from(hmac.digest(secret.encode(), f"slip {one.id} {one.once}".encode(), "sha256"))
+def _code(opinion: Opinion, secret: str) -> str:
+    return receipts.code_from(hmac.digest(secret.encode(), f"slip {opinion.id} {opinion.once}".encode(), "sha256"))
 
 
-def _checked(uow: UnitOfWork, round_: Round, heard: Heard, before: Heard | None = None) -> NewOpinion:
-    if not heard.text.strip() or len(heard.text) > LONGEST:
+def _checked(uow: UnitOfWork, round_: Round, entry: Heard, before: Heard | None = None) -> NewOpinion:
+    if not entry.text.strip() or len(entry.text) > LONGEST:
         raise OpinionRefused(field="text")
     today = day_of(uow.now)
-    fits = {
-        "way": heard.way in KEYED_WAYS,
-        "sector": heard.sector in {"", *Sector},
-        "day": heard.day is not None and today - _OLDEST <= heard.day <= today,
+    validity = {
+        "way": entry.way in KEYED_WAYS,
+        "sector": entry.sector in {"", *Sector},
+        "day": entry.day is not None and today - _OLDEST <= entry.day <= today,
     }
-    for field, is_right in fits.items():
-        if not is_right and (before is None or getattr(before, field) != getattr(heard, field)):
+    for field, is_valid in validity.items():
+        if not is_valid and (before is None or getattr(before, field) != getattr(entry, field)):
             raise KeyingRefused(field=field)
-    return as_new(uow, heard, channel=KEYED, about=Subjects(uow.session, round_).find(heard.on_what), once=None)
+    return as_new(uow, entry, channel=KEYED, about=Subjects(uow.session, round_).find(entry.on_what), once=None)

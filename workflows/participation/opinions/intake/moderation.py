@@ -1,4 +1,4 @@
-"""A person lets opinions into the register, or withholds them with a ground and a reason."""
+"""Lets moderators admit opinions to the register, or withhold them with a ground and a reason."""
 
 from __future__ import annotations
 
@@ -26,22 +26,28 @@ _AT_ONCE: Final = 5000
 
 
 def let_in(uow: UnitOfWork, round_: Round, ids: Sequence[int]) -> int:
-    """Have held or withheld opinions answered; returns how many. Raises as `begin_bringing` does."""
+    """Admit held or withheld opinions for answering, and return their number.
+
+    The errors of `begin_bringing` can be raised.
+    """
     begin_bringing(uow, round_)
-    outside = Opinion.state.in_([OpinionState.HELD, OpinionState.WITHHELD])
-    if done := _change(uow, round_, ids, outside, state=OpinionState.IN, ground="", ground_note=""):
-        note(uow, round_, "let_in", count=len(done), text=numbered(done))
-    return len(done)
+    is_excluded = Opinion.state.in_([OpinionState.HELD, OpinionState.WITHHELD])
+    if changed_ids := _change(uow, round_, ids, is_excluded, state=OpinionState.IN, ground="", ground_note=""):
+        note(uow, round_, "let_in", count=len(changed_ids), text=numbered(changed_ids))
+    return len(changed_ids)
 
 
 def withhold(
     uow: UnitOfWork, round_: Round, ids: Sequence[int], ground: str, reason: str, *, singly: Sequence[int] = ()
 ) -> int:
-    """Take opinions out of answering and off the site, at any time; senders of those read `singly` are written to.
+    """Exclude opinions from answering and from the public site, and return their number.
+
+    This is possible at any time. Opinions that were `read_individually` no longer count as part of a flood, so their
+    senders are notified.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
-        WithholdingRefused: Ground or reason lacks.
+        NotAuthorized: The actor is not a drafter.
+        WithholdingRefused: The ground or the reason is missing or invalid.
     """
     check_drafter(uow, round_)
     if ground not in GROUNDS:
@@ -49,23 +55,23 @@ def withhold(
     if not any(map(str.isalpha, reason)) or len(reason) > LONGEST_REASON:
         raise WithholdingRefused(field="reason")
     lock(uow.session, round_)
-    stands = Opinion.state.in_([OpinionState.HELD, OpinionState.IN])
-    _change(uow, round_, singly, stands, burst="")
-    said = {"state": OpinionState.WITHHELD, "ground": ground, "ground_note": reason, "public_text": None}
-    if done := _change(uow, round_, ids, stands, **said):
+    is_active = Opinion.state.in_([OpinionState.HELD, OpinionState.IN])
+    _change(uow, round_, singly, is_active, burst="")
+    columns = {"state": OpinionState.WITHHELD, "ground": ground, "ground_note": reason, "public_text": None}
+    if changed_ids := _change(uow, round_, ids, is_active, **columns):
         if regroup(uow.session, round_, None, Opinion.state == OpinionState.WITHHELD):
             end_idle_tasks(uow, round_)
-        note(uow, round_, f"withheld_{ground}", count=len(done), text=f"{reason}\n{numbered(done)}")
-    return len(done)
+        note(uow, round_, f"withheld_{ground}", count=len(changed_ids), text=f"{reason}\n{numbered(changed_ids)}")
+    return len(changed_ids)
 
 
 def numbered(ids: Sequence[int]) -> str:
-    """Return which opinions an act was about, for its record: #3–7 #9."""
+    """Format opinion IDs for a history entry, such as #3–7 #9."""
     return " ".join(f"#{first}–{last}" if last > first else f"#{first}" for first, last in _runs(set(ids)))
 
 
 def in_parts(ids: Sequence[int]) -> Iterator[Sequence[int]]:
-    """Return as many at a time as one statement takes."""
+    """Split IDs into batches that fit into one SQL statement."""
     return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
 
 
@@ -74,6 +80,12 @@ def _runs(ids: set[int]) -> Iterator[tuple[int, int]]:
     return zip(firsts, lasts, strict=True)
 
 
-def _change(uow: UnitOfWork, round_: Round, ids: Sequence[int], only: ColumnElement[bool], **to: object) -> list[int]:
-    changing = update(Opinion).where(Opinion.consultation_id == round_.id, only).values(to).returning(Opinion.id)
-    return [one for part in in_parts(ids) for one in uow.session.scalars(changing.where(Opinion.id.in_(part)))]
+def _change(
+    uow: UnitOfWork, round_: Round, ids: Sequence[int], only: ColumnElement[bool], **columns: object
+) -> list[int]:
+    statement = update(Opinion).where(Opinion.consultation_id == round_.id, only).values(columns).returning(Opinion.id)
+    return [
+        opinion_id
+        for batch in in_parts(ids)
+        for opinion_id in uow.session.scalars(statement.where(Opinion.id.in_(batch)))
+    ]

@@ -1,4 +1,7 @@
-"""What waits for a person, as lines: a flood is one, and so are the same words."""
+"""Lists the opinions that await moderation.
+
+Opinions with the same text share one row. So do the opinions of a flood, which is a burst from one source.
+"""
 
 from __future__ import annotations
 
@@ -20,75 +23,88 @@ from workflows.participation.opinions.masking import masked_row
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.models import IS_IN, Opinion
 
-_FEW: Final = 5  # from one source are read one by one
-_BEGINNING: Final = 8  # signs
+_FEW: Final = 5  # up to this many opinions from one source are listed individually
+_BEGINNING: Final = 8  # characters
 _SAMPLES: Final = 3
 _FLOOD: Final = "flood-"
 
 
 def held_for(code: str) -> ColumnElement[bool]:
-    """Of opinions: this is among the doubts about it; no code stands within another."""
+    """Return the condition that an opinion has this flag. No flag's code is a substring of another."""
     return Opinion.held_for.contains(code, autoescape=True)
 
 
 UNREAD_THREAT: Final = held_for(THREAT) & ~IS_IN & (Opinion.ground == "")
 THREATS: Final = (UNREAD_THREAT | (Opinion.ground == THREAT)) & (Opinion.text != "")
-"""Of opinions: it is kept as evidence, also where its sender has withdrawn it."""
+"""The condition that an opinion is kept as evidence of a threat, even if its sender has withdrawn it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """Opinions that are dealt with as one."""
+    """A set of opinions that are moderated together."""
 
-    tick: str  # names them, and how many they are
+    tick: str  # the checkbox value, which consists of the row's key and its number of opinions
     first: Opinion
     count: int
     wordings: int
     since: dt.datetime
-    unlike: list[str]  # of a flood, the texts that begin least like the rest: a real sender's may be among them
+    unlike: list[str]  # the texts of a flood with the rarest beginnings, which may come from genuine senders
 
 
 class Queue:
-    """The opinions of a round that meet some conditions; `apart` shows floods wording by wording."""
+    """The opinions of a round that meet some conditions. With `apart`, floods are split by text."""
 
-    def __init__(self, session: Session, round_: Round, *which: ColumnElement[bool], apart: bool = False) -> None:
+    def __init__(self, session: Session, round_: Round, *conditions: ColumnElement[bool], apart: bool = False) -> None:
         self._session, self._round, self._apart = session, round_, apart
-        self._which = and_(Opinion.consultation_id == round_.id, *which)
+        self._which = and_(Opinion.consultation_id == round_.id, *conditions)
         self._rows = self._keyed()
 
     def count_lines(self) -> int:
-        """Return how many lines there are."""
+        """Return the number of rows."""
         return self._session.scalars(select(func.count(self._rows.c.key.distinct()))).one()
 
     def lines(self, *, skip: int, limit: int) -> list[Line]:
-        """Return a page: threats, floods, then the oldest; `apart`, first what begins unlike the rest."""
-        row = self._rows.c
-        first, since = func.min(row.id), func.min(row.given_at)
-        wanted = select(row.key, first, func.count(), func.count(row.digest.distinct()), since).group_by(row.key)
-        order = func.min(row.alike) if self._apart else func.count() <= _FEW
-        wanted = wanted.order_by(row.key.startswith(THREAT).desc(), order, since, first)
-        found = self._session.execute(wanted.offset(skip).limit(limit)).all()
-        firsts = select(Opinion).where(Opinion.id.in_([one[1] for one in found]))
-        by_id = {one.id: one for one in self._session.scalars(firsts)}
-        shown = {one.id: masked_row(self._round, one) for one in by_id.values()}
+        """Return a page of rows: threats first, then floods, then the oldest.
+
+        With `apart`, the texts with the rarest beginnings come directly after the threats.
+        """
+        columns = self._rows.c
+        first, since = func.min(columns.id), func.min(columns.given_at)
+        query = select(columns.key, first, func.count(), func.count(columns.digest.distinct()), since).group_by(
+            columns.key
+        )
+        order = func.min(columns.alike) if self._apart else func.count() <= _FEW
+        query = query.order_by(columns.key.startswith(THREAT).desc(), order, since, first)
+        rows = self._session.execute(query.offset(skip).limit(limit)).all()
+        firsts = select(Opinion).where(Opinion.id.in_([row[1] for row in rows]))
+        by_id = {opinion.id: opinion for opinion in self._session.scalars(firsts)}
+        masked_by_id = {opinion.id: masked_row(self._round, opinion) for opinion in by_id.values()}
         return [
-            Line(f"{key}:{count}", shown[one], count, wordings, at, self._unlike(by_id[one]) if wordings > 1 else [])
-            for key, one, count, wordings, at in found
+            Line(
+                f"{key}:{count}",
+                masked_by_id[first_id],
+                count,
+                wordings,
+                first_received_at,
+                self._unlike(by_id[first_id]) if wordings > 1 else [],
+            )
+            for key, first_id, count, wordings, first_received_at in rows
         ]
 
     def ticked(self, ticks: Collection[str]) -> dict[str, list[int]]:
-        """Return the opinions of each line that has still as many as were shown."""
-        row, found = self._rows.c, defaultdict(list)
-        wanted = select(row.key, row.id).where(row.key.in_([one.partition(":")[0] for one in ticks]))
-        for key, opinion_id in self._session.execute(wanted.order_by(row.id)):
-            found[key].append(opinion_id)
-        return {tick: ids for key, ids in found.items() if (tick := f"{key}:{len(ids)}") in ticks}
+        """Return the opinion IDs of each ticked row that still has the number of opinions that the page showed."""
+        columns, ids_by_key = self._rows.c, defaultdict(list)
+        query = select(columns.key, columns.id).where(columns.key.in_([tick.partition(":")[0] for tick in ticks]))
+        for key, opinion_id in self._session.execute(query.order_by(columns.id)):
+            ids_by_key[key].append(opinion_id)
+        return {tick: ids for key, ids in ids_by_key.items() if (tick := f"{key}:{len(ids)}") in ticks}
 
-    def ids(self, *which: ColumnElement[bool]) -> list[int]:
-        """Return all its opinions that meet further conditions."""
-        return list(self._session.scalars(select(Opinion.id).where(self._which, *which)))
+    def ids(self, *conditions: ColumnElement[bool]) -> list[int]:
+        """Return the IDs of the queue's opinions that meet further conditions."""
+        return list(self._session.scalars(select(Opinion.id).where(self._which, *conditions)))
 
     def _keyed(self) -> Subquery:
+        """Return a subquery that gives each opinion the key of its row."""
         key: ColumnElement[str] = Opinion.state + Opinion.ground + Opinion.digest
         if not self._apart:
             floods = select(Opinion.burst).where(self._which, Opinion.burst != "").group_by(Opinion.burst)
@@ -97,8 +113,8 @@ class Queue:
             key = case((is_flood, literal(_FLOOD) + Opinion.ground + Opinion.burst), else_=key)
         key = case((UNREAD_THREAT, THREAT), else_="") + key
         alike = func.count().over(partition_by=func.substr(Opinion.text, 1, _BEGINNING)) if self._apart else literal(0)
-        wanted = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, alike.label("alike"))
-        return wanted.where(self._which).subquery()
+        query = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, alike.label("alike"))
+        return query.where(self._which).subquery()
 
     def _unlike(self, first: Opinion) -> list[str]:
         is_threat = held_for(THREAT) if THREAT in first.held_for.split() else ~held_for(THREAT)
@@ -109,10 +125,10 @@ class Queue:
 
 
 def was_read(tick: str) -> bool:
-    """Tell whether a line shows all the words that it stands for, and they are no threat."""
+    """Return whether a ticked row shows the text of all its opinions, and is not a threat."""
     return not tick.startswith((THREAT, _FLOOD))
 
 
 def due_on(session: Session, round_: Round, since: dt.datetime, days: int) -> dt.date:
-    """Return the day by which a person is to have read what came at a moment."""
+    """Return the day by which a moderator should have read an opinion that arrived at `since`."""
     return UnitCalendar(areas_or_nation).add(session, day_of(since), days, round_.document.unit)

@@ -1,4 +1,4 @@
-"""What a member of the public does with an opinion: send, correct and withdraw it."""
+"""Lets members of the public send, correct and withdraw opinions."""
 
 from __future__ import annotations
 
@@ -36,55 +36,57 @@ _KNOWN: Final = Prepared(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Envelope:
-    """What is known of a sending beside what it says."""
+    """The details of a submission other than the opinion itself."""
 
-    code: str  # of its receipt; the same when it is sent again
+    code: str  # the receipt's code, which is the same for a repeated submission
     source: Source
     doubt: Doubt | None
     grace: dt.timedelta
-    may_wait: bool  # its sender agrees that it goes to the next round
+    may_wait: bool  # the sender agrees that a late opinion goes to the next round
     contact: contacts.Sealed | None
 
 
 def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -> None:
-    """Keep an opinion with its receipt, unless it is there already; `once` names the work that was done for it.
+    """Store an opinion with its receipt, unless it is already stored.
+
+    `new_opinion.once` identifies the form's proof of work, so that a replayed form is detected.
 
     Raises:
-        RoundNotOpen: It is too late, and was not meant for the next round.
-        IntegrityError: The same form was sent at the same moment; another try sees that one.
+        RoundNotOpen: The opinion is late, and its sender has not agreed to the next round.
+        IntegrityError: The same form was sent concurrently. A retry finds the other submission.
     """
-    asked, now = {"code": receipts.hashed(envelope.code), "round": round_.id, "form": new.once}, new.given_at
-    known = _KNOWN.row(session.connection(), asked)
-    assert known is not None
-    if known["was_sent"]:
+    parameters, now = {"code": receipts.hashed(envelope.code), "round": round_.id, "form": new.once}, new.given_at
+    duplicate = _KNOWN.row(session.connection(), parameters)
+    assert duplicate is not None
+    if duplicate["was_sent"]:
         return
     is_late = not is_in_time(round_, now - envelope.grace)
     if is_late and not envelope.may_wait:
         raise RoundNotOpen(round=round_.key)
-    words = f"{round_.id}/{new.about}/{new.passage}/{digest_of(new.text)}"
-    doubt = Doubt.REPLAYED if known["used"] else envelope.doubt
-    counted = rate_limits.count(session, envelope.source, words=words, doubt=doubt, now=now)
-    held_for = " ".join(filter(None, [counted.doubt, *SCREENING.kinds_in(new.text)]))
+    text_key = f"{round_.id}/{new.about}/{new.passage}/{digest_of(new.text)}"
+    doubt = Doubt.REPLAYED if duplicate["used"] else envelope.doubt
+    verdict = rate_limits.count(session, envelope.source, words=text_key, doubt=doubt, now=now)
+    held_for = " ".join(filter(None, [verdict.doubt, *SCREENING.kinds_in(new.text)]))
     state = OpinionState.NEXT if is_late else OpinionState.HELD if held_for else OpinionState.IN
-    burst, once = counted.label if counted.doubt else "", None if doubt else new.once
+    burst, once = verdict.label if verdict.doubt else "", None if doubt else new.once
     (opinion,) = enter(session, round_, [replace(new, state=state, held_for=held_for, burst=burst, once=once)])
-    receipts.issue(session, opinion, envelope.code, counter=None if held_for else counted.label)
+    receipts.issue(session, opinion, envelope.code, counter=None if held_for else verdict.label)
     if envelope.contact:
         contacts.keep(session, opinion, envelope.contact, now=now)
-    if counted.shows_flood:
-        rate_limits.hold_beginning(session, counted.label)
+    if verdict.shows_flood:
+        rate_limits.hold_beginning(session, verdict.label)
     if is_late:
         _hand_to_open_round(session, round_, now)
 
 
 def is_in_time(round_: Round, moment: dt.datetime) -> bool:
-    """Tell whether a round still takes what the public has written at a moment."""
+    """Return whether a round accepts a public opinion that was written at this moment."""
     closes = round_.consultation.window_closes_at
     return bool(closes and moment < closes and round_.takes_opinions and round_.document.state not in FINAL_STATES)
 
 
 def get_own(session: Session, code: str, *, locked: bool = False) -> tuple[Round, Opinion]:
-    """Return the opinion of a receipt with its round; whoever changes it asks for it locked.
+    """Return the round and the opinion of a receipt. A caller that changes the opinion must pass `locked`.
 
     Raises:
         PlanNotFound: No receipt has this code.
@@ -96,28 +98,28 @@ def get_own(session: Session, code: str, *, locked: bool = False) -> tuple[Round
     if locked:
         lock(session, round_)
         session.refresh(opinion, with_for_update=True)
-    is_carried_on = opinion.consultation_id != round_.id
-    return get_own(session, code, locked=locked) if is_carried_on else (round_, opinion)
+    has_changed_round = opinion.consultation_id != round_.id
+    return get_own(session, code, locked=locked) if has_changed_round else (round_, opinion)
 
 
 def may_correct(round_: Round, opinion: Opinion, moment: dt.datetime) -> bool:
-    """Tell whether the sender may change a text at a moment."""
+    """Return whether the sender may change the opinion's text at this moment."""
     if opinion.state == OpinionState.WITHDRAWN or _is_evidence(opinion):
         return False
     return opinion.state == OpinionState.NEXT or is_in_time(round_, moment)
 
 
 def correct(session: Session, round_: Round, opinion: Opinion, text: str, *, moment: dt.datetime) -> None:
-    """Give a locked opinion other words: neither release nor answer of the earlier ones holds for them.
+    """Replace the text of a locked opinion. The opinion loses its public text and its answer.
 
     Raises:
-        RoundNotOpen: It cannot be changed any more.
+        RoundNotOpen: The opinion can no longer be changed.
     """
     if text == opinion.text:
         return
     if not may_correct(round_, opinion, moment):
         raise RoundNotOpen(round=round_.key)
-    doubts = [one for one in Doubt if one in opinion.held_for.split() and opinion.state != OpinionState.IN]
+    doubts = [doubt for doubt in Doubt if doubt in opinion.held_for.split() and opinion.state != OpinionState.IN]
     doubts += [Doubt.CORRECTED] if opinion.state == OpinionState.WITHHELD else []
     regroup(session, round_, None, Opinion.id == opinion.id)
     opinion.text, opinion.digest, opinion.alike, opinion.public_text = text, digest_of(text), "", None
@@ -132,7 +134,10 @@ def correct(session: Session, round_: Round, opinion: Opinion, text: str, *, mom
 
 
 def withdraw(session: Session, round_: Round, opinion: Opinion) -> None:
-    """Take a locked opinion back, at any time: that there was one stays, and its words only where they are evidence."""
+    """Withdraw a locked opinion, which is possible at any time.
+
+    The row remains, but its text is erased unless it is evidence of a threat.
+    """
     if opinion.state == OpinionState.WITHDRAWN:
         return
     regroup(session, round_, None, Opinion.id == opinion.id)
@@ -143,15 +148,15 @@ def withdraw(session: Session, round_: Round, opinion: Opinion) -> None:
 
 
 def _is_evidence(opinion: Opinion) -> bool:
-    """Tell whether a person has taken it for a threat, or has still to say."""
+    """Return whether a moderator has judged an opinion to be a threat, or has yet to review a suspected one."""
     is_unread = opinion.state in {OpinionState.HELD, OpinionState.NEXT}
     return opinion.ground == THREAT or (is_unread and THREAT in opinion.held_for.split())
 
 
 def _hand_to_open_round(session: Session, round_: Round, now: dt.datetime) -> None:
-    """See to what was sent by an old link: the next round may have begun already."""
+    """Move late opinions into the next round if it has already begun, as can happen with an old link."""
     plan = find_plan(session, public_unit(session, round_.document.unit), None, now=now)
-    if plan and (following := plan.open_round):
-        lock(session, following, shared=True)
-        if following.takes_opinions:
-            carry_in(session, following)
+    if plan and (next_round := plan.open_round):
+        lock(session, next_round, shared=True)
+        if next_round.takes_opinions:
+            carry_in(session, next_round)

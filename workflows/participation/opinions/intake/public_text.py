@@ -1,4 +1,4 @@
-"""A person reads a text and says in which words the public may read it, if at all."""
+"""Lets moderators decide whether the public may read an opinion, and with which text."""
 
 from __future__ import annotations
 
@@ -20,12 +20,15 @@ from workflows.plans.models import IS_IN, Opinion
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_PUBLIC: Final = 2 * LONGEST  # a veil may be longer than what it covers
+LONGEST_PUBLIC: Final = 2 * LONGEST  # a placeholder can be longer than the text that it masks
 UNREAD: Final = Opinion.public_text.is_(None)
 
 
 class Release(NamedTuple):
-    """The public words of an opinion as it was `seen`, and of those that say the same; none: read, and not shown."""
+    """A moderator's decision on the public text of an opinion and of all opinions with the same text.
+
+    `seen` is the opinion's `stamp_of` when the moderator read it. An empty `text` hides the opinion.
+    """
 
     opinion_id: int
     seen: str
@@ -33,69 +36,78 @@ class Release(NamedTuple):
 
 
 class Released(NamedTuple):
-    """How many opinions are shown and how many are not; by opinion, why nothing was done."""
+    """The numbers of opinions that were released and hidden, and the reason for each refusal by opinion ID."""
 
     shown: int
     hidden: int
-    refused: dict[int, str]  # changed, number, long
+    refused: dict[int, str]  # "changed", "number" (a personal number remains) or "long"
 
 
-def stamp_of(one: Opinion) -> str:
-    """Return what is another once its sender has corrected it, or a colleague has released it."""
-    return hashlib.sha256(repr((one.text, one.public_text)).encode()).hexdigest()[:16]
+def stamp_of(opinion: Opinion) -> str:
+    """Return a hash that changes when the sender corrects an opinion or a colleague releases it."""
+    return hashlib.sha256(repr((opinion.text, opinion.public_text)).encode()).hexdigest()[:16]
 
 
 def proposer(session: Session, round_: Round) -> Callable[[str], str]:
-    """Return what proposes the public words of a text: without its marks, and the names on the plan's record."""
-    names = veil_of(session, round_.document.id)
-    return lambda text: names.over(PUBLIC.mask(text))
+    """Return a function that proposes a public text by masking personal data and the names in the plan's record."""
+    partner_mask = veil_of(session, round_.document.id)
+    return lambda text: partner_mask.over(PUBLIC.mask(text))
 
 
-def count_texts(session: Session, round_: Round, *which: ColumnElement[bool]) -> int:
-    """Return how many lines `texts` has."""
-    same = select(Opinion.digest, Opinion.public_text).where(Opinion.consultation_id == round_.id, IS_IN, *which)
-    return session.scalars(select(func.count()).select_from(same.distinct().subquery())).one()
+def count_texts(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> int:
+    """Return the total number of rows of `texts`."""
+    query = select(Opinion.digest, Opinion.public_text).where(Opinion.consultation_id == round_.id, IS_IN, *conditions)
+    return session.scalars(select(func.count()).select_from(query.distinct().subquery())).one()
 
 
 def texts(
-    session: Session, round_: Round, *which: ColumnElement[bool], skip: int = 0, limit: int
+    session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return a page of wordings, as `firsts` does."""
-    return firsts(session, round_, IS_IN, *which, by=[Opinion.public_text], skip=skip, limit=limit)
+    """Return a page of the distinct texts of admitted opinions, in the format of `firsts`."""
+    return firsts(session, round_, IS_IN, *conditions, by=[Opinion.public_text], skip=skip, limit=limit)
 
 
-def release(uow: UnitOfWork, round_: Round, read: Sequence[Release], *which: ColumnElement[bool]) -> Released:
-    """Release each text that may be, also once the round has ended.
+def release(uow: UnitOfWork, round_: Round, decisions: Sequence[Release], *conditions: ColumnElement[bool]) -> Released:
+    """Apply each valid decision on a public text. This is also possible after the round has ended.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
+        NotAuthorized: The actor is not a drafter.
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    own = (Opinion.consultation_id == round_.id, IS_IN, *which)
-    done: dict[str, list[int]] = {"released": [], "not_shown": []}
+    filters = (Opinion.consultation_id == round_.id, IS_IN, *conditions)
+    ids_by_action: dict[str, list[int]] = {"released": [], "not_shown": []}
     refused = {}
-    for opinion_id, seen, text in read:
-        wanted = select(Opinion).where(*own, Opinion.id == opinion_id)
-        one = uow.session.scalar(wanted.execution_options(populate_existing=True))
-        if one is not None and one.public_text == text:
+    for opinion_id, seen, text in decisions:
+        query = select(Opinion).where(*filters, Opinion.id == opinion_id)
+        opinion = uow.session.scalar(query.execution_options(populate_existing=True))
+        if opinion is not None and opinion.public_text == text:
             continue
-        if one is None or stamp_of(one) != seen:
+        if opinion is None or stamp_of(opinion) != seen:
             refused[opinion_id] = "changed"
         elif len(text) > LONGEST_PUBLIC or STAFF.kinds_in(text):
             refused[opinion_id] = "long" if len(text) > LONGEST_PUBLIC else "number"
         else:
-            same = update(Opinion).where(*own).filter_by(digest=one.digest, public_text=one.public_text)
-            changed = uow.session.scalars(same.values(public_text=text).returning(Opinion.id))
-            done["released" if text else "not_shown"] += changed
-    for act, ids in done.items():
+            statement = (
+                update(Opinion).where(*filters).filter_by(digest=opinion.digest, public_text=opinion.public_text)
+            )
+            changed = uow.session.scalars(statement.values(public_text=text).returning(Opinion.id))
+            ids_by_action["released" if text else "not_shown"] += changed
+    for action, ids in ids_by_action.items():
         if ids:
-            note(uow, round_, act, count=len(ids), text=numbered(ids))
-    return Released(len(done["released"]), len(done["not_shown"]), refused)
+            note(uow, round_, action, count=len(ids), text=numbered(ids))
+    return Released(len(ids_by_action["released"]), len(ids_by_action["not_shown"]), refused)
 
 
-def release_as_proposed(uow: UnitOfWork, round_: Round, ids: Sequence[int], *which: ColumnElement[bool]) -> Released:
-    """Release opinions in the words that are proposed; the caller knows that a person has read these."""
+def release_as_proposed(
+    uow: UnitOfWork, round_: Round, ids: Sequence[int], *conditions: ColumnElement[bool]
+) -> Released:
+    """Release opinions with their proposed public texts. The caller ensures that a moderator has read them."""
     propose = proposer(uow.session, round_)
-    found = uow.session.scalars(select(Opinion).where(Opinion.id.in_(ids), UNREAD))
-    return release(uow, round_, [Release(one.id, stamp_of(one), propose(one.text)) for one in found], *which)
+    opinions = uow.session.scalars(select(Opinion).where(Opinion.id.in_(ids), UNREAD))
+    return release(
+        uow,
+        round_,
+        [Release(opinion.id, stamp_of(opinion), propose(opinion.text)) for opinion in opinions],
+        *conditions,
+    )

@@ -1,7 +1,7 @@
-"""Counters against stuffing: what goes beyond them is held, under one label for a flood.
+"""Limits the rate of public opinions. Opinions over a limit are held, and share the label of their flood.
 
-Each kind of doubt has counters of its own, and what one counter holds never reaches the next. So a flood uses up
-nothing of what other people in its network may send, and they do not stand under its label.
+Each kind of `Doubt` has its own counters, and an opinion that one limit holds does not count towards the next. A flood
+therefore does not use up the limit of other people in its network, and their opinions do not get its label.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from workflows.plans.states import OpinionState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-# These three are multiples of what one sender may send.
+# These three factors multiply the limit for one sender.
 _OF_NETWORK: Final = 10
 _DOUBTFUL_OF_NETWORK: Final = 2
 _PLAINLY_A_FLOOD: Final = 3
@@ -34,9 +34,10 @@ _AT_ONCE: Final = 1_000
 
 
 class Doubt(StrEnum):
-    """Why an opinion is held, beside the marks in its text."""
+    """A reason for holding an opinion, other than sensitive content in its text."""
 
-    NO_FORM = "no_form"  # no page of ours has sent it
+    NO_FORM = "no_form"  # the opinion was not sent from this site's form
+    # The form came without a valid proof of work.
     NO_WORK = "no_work"
     REPLAYED = "replayed"
     NETWORK = "network"
@@ -46,71 +47,80 @@ class Doubt(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """Where an opinion comes from, in marks that hold for one round and day, and how much may come in that time."""
+    """The keys that identify an opinion's origin for one round and day, with the limits for that day."""
 
     sender: str  # one kind of browser in one network
     network: str
-    most: int  # of a sender
-    most_alike: int  # of the same words on the same thing, from anywhere
+    most: int
+    most_alike: int  # the same text on the same subject, from any source
 
 
 class Counted(NamedTuple):
-    """What the counters say of an opinion."""
+    """The reason for holding an opinion, if any, and the label of the counter that decided."""
 
     doubt: Doubt | None
     label: str
-    shows_flood: bool = False  # then what its sender has got in before is doubtful too
+    shows_flood: bool = False  # if true, the sender's earlier opinions are also held
 
 
 def count(session: Session, source: Source, *, words: str, doubt: Doubt | None, now: dt.datetime) -> Counted:
-    """Count an opinion by its sender, by the mark of its words and by its network."""
+    """Count an opinion towards the limits for its sender, its text and its network."""
     connection, day = session.connection(), day_of(now)
 
-    def add(mark: str) -> tuple[int, str]:
-        new = {"key": f"{day}:{doubt or ''}:{mark}", "label": secrets.token_hex(8), "sent": 1, "ends_at": end_of(day)}
-        row = _ADD[connection.dialect.name].row(connection, new)
+    def increment(mark: str) -> tuple[int, str]:
+        counter = {
+            "key": f"{day}:{doubt or ''}:{mark}",
+            "label": secrets.token_hex(8),
+            "sent": 1,
+            "ends_at": end_of(day),
+        }
+        row = _ADD[connection.dialect.name].row(connection, counter)
         assert row is not None
         return row["sent"], row["label"]
 
-    sent, own = add(source.sender)
+    sent, sender_label = increment(source.sender)
     if sent > source.most:
-        return Counted(doubt or Doubt.NETWORK, own, not doubt and sent == source.most * _PLAINLY_A_FLOOD)
+        return Counted(doubt or Doubt.NETWORK, sender_label, not doubt and sent == source.most * _PLAINLY_A_FLOOD)
     if not doubt:
-        sent, label = add(words)
+        sent, label = increment(words)
         if sent > source.most_alike:
             return Counted(Doubt.SAME_TEXT, label)
-    sent, label = add(source.network)
+    sent, label = increment(source.network)
     if sent > source.most * (_DOUBTFUL_OF_NETWORK if doubt else _OF_NETWORK):
         return Counted(doubt or Doubt.NETWORK, label)
-    return Counted(doubt, own)
+    return Counted(doubt, sender_label)
 
 
 def hold_beginning(session: Session, label: str) -> None:
-    """Hold what came before a flood could be known for one, unless a person has worked on it."""
-    its = Opinion.id.in_(select(Receipt.opinion_id).where(Receipt.counter == label))
+    """Hold the opinions that arrived before a flood was detected, unless a moderator has worked on them."""
+    is_in_flood = Opinion.id.in_(select(Receipt.opinion_id).where(Receipt.counter == label))
     untouched = (Opinion.group_id.is_(None), Opinion.public_text.is_(None), Opinion.held_for == "")
     state = case((IS_IN, OpinionState.HELD.value), else_=Opinion.state)
-    session.execute(update(Opinion).where(its, *untouched).values(state=state, held_for=Doubt.NETWORK, burst=label))
+    session.execute(
+        update(Opinion).where(is_in_flood, *untouched).values(state=state, held_for=Doubt.NETWORK, burst=label)
+    )
 
 
 class Forgetting:
-    """A duty of the engine: counters go when their day ends, and with them all that could lead to an address."""
+    """The scheduled job that purges counters after their day, so that no IP address can be traced from them."""
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the first counter ends."""
-        found: dt.datetime | None = session.scalar(select(func.min(Counter.ends_at)))
-        return found
+        ends_at: dt.datetime | None = session.scalar(select(func.min(Counter.ends_at)))
+        return ends_at
 
     def run(self, uow: UnitOfWork) -> int:
-        """Remove some that have ended."""
+        """Delete a batch of expired counters, and return their number."""
         ended = select(Counter.label).where(Counter.ends_at <= uow.now).limit(_AT_ONCE)
         return len(uow.session.scalars(delete(Counter).where(Counter.label.in_(ended)).returning(Counter.label)).all())
 
 
 def _adding(insert: Callable[..., Any]) -> Prepared:
-    new = insert(Counter)
-    added = new.on_conflict_do_update(index_elements=["key"], set_={"sent": Counter.sent + new.excluded.sent})
-    return Prepared(added.returning(Counter.sent, Counter.label))
+    statement = insert(Counter)
+    upsert = statement.on_conflict_do_update(
+        index_elements=["key"], set_={"sent": Counter.sent + statement.excluded.sent}
+    )
+    return Prepared(upsert.returning(Counter.sent, Counter.label))
 
 
 _ADD: Final = {"sqlite": _adding(sqlite.insert), "postgresql": _adding(postgresql.insert)}

@@ -1,4 +1,4 @@
-"""The codes of receipts: easy to read out, and kept only as a hash."""
+"""Creates and looks up receipt codes, which are easy to read aloud and are stored only as hashes."""
 
 from __future__ import annotations
 
@@ -21,28 +21,28 @@ _ISSUE: Final = Prepared(insert(Receipt))
 
 
 def issue(session: Session, opinion: Opinion, code: str | None = None, *, counter: str | None = None) -> str:
-    """Give an opinion a receipt; returns its code, which cannot be read again."""
+    """Issue a receipt for an opinion and return its code, which cannot be retrieved later."""
     code = code or code_from(secrets.token_bytes(_LENGTH))
     _ISSUE.run(session.connection(), {"opinion_id": opinion.id, "code_hash": hashed(code), "counter": counter})
     return code
 
 
 def code_from(secret: bytes) -> str:
-    """Return the code that twelve bytes stand for which nobody can guess."""
+    """Derive a code from the first twelve bytes of an unguessable secret."""
     return as_printed("".join(_SIGNS[byte % len(_SIGNS)] for byte in secret[:_LENGTH]))
 
 
-def as_printed(typed: str) -> str:
+def as_printed(code: str) -> str:
     """Return a code as a receipt shows it, however it was typed."""
-    signs = "".join(one for one in arabic(typed).upper().translate(_MISREAD) if one.isascii() and one.isalnum())
-    return "-".join(signs[at : at + _PART] for at in range(0, len(signs), _PART))
+    characters = "".join(char for char in arabic(code).upper().translate(_MISREAD) if char.isascii() and char.isalnum())
+    return "-".join(characters[start : start + _PART] for start in range(0, len(characters), _PART))
 
 
 def find_opinion(session: Session, code: str) -> Opinion | None:
-    """Return the opinion of a code, however that was typed."""
+    """Return the opinion for a receipt code, regardless of how the code was typed."""
     return session.scalar(select(Opinion).join(Receipt).where(Receipt.code_hash == hashed(code)))
 
 
 def hashed(code: str) -> str:
-    """Return what is kept of a code."""
+    """Return the hash under which a code is stored."""
     return hashlib.sha256(as_printed(code).encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""Which object of the edition heard is meant by what somebody has typed as the subject of an opinion."""
+"""Matches the typed subject of an opinion to a content object of the edition under consultation."""
 
 from __future__ import annotations
 
@@ -18,38 +18,52 @@ from workflows.plans.content.public_editions import find_sealed
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
 _CALLED: Final = re.compile(r"(?:(ประเด็น|ตัวชี้วัด|โครงการ|บท(?=ที่))(?:การพัฒนา)? ?)?(?:(?:ที่ ?)?(\d[\d.]{0,8}))?(.*)")
-_BEGINNING: Final = 15  # signs by which a name that was cut short is known
+_BEGINNING: Final = 15  # the characters needed to recognise a truncated name
 
 
 class Subjects:
-    """The named objects of a round's edition; a plan that is only files has none."""
+    """An index of the named objects in a round's edition. It is empty if the plan consists only of files."""
 
     def __init__(self, session: Session, round_: Round) -> None:
         content = find_sealed(session, round_.document, round_.consultation.edition_number)
-        items = [one for one in (content.items.values() if content else ()) if not isinstance(one.body, Activity)]
+        items = [
+            content_object
+            for content_object in (content.items.values() if content else ())
+            if not isinstance(content_object.body, Activity)
+        ]
         issues = numbered_issues(content) if content else {}
         self._labels = {item.uid: issues[item.uid].label if item.uid in issues else item.body.name for item in items}
         self.names = list(dict.fromkeys(filter(None, self._labels.values())))
         self._issues = {str(issue.number): uid for uid, issue in issues.items()}
         self._named: defaultdict[str, list[Item[Body]]] = defaultdict(list)
-        for one in items:
-            for name in {_split(text)[2] for text in (one.body.name, self._labels[one.uid])}:
-                self._named[name].append(one)
+        for content_object in items:
+            for name in {_split(text)[2] for text in (content_object.body.name, self._labels[content_object.uid])}:
+                self._named[name].append(content_object)
 
-    def find(self, typed: str) -> str | None:
-        """Return the uid of the one object of that name, or of an issue that is named by its number alone."""
-        kind, number, name = _split(typed)
+    def find(self, subject: str) -> str | None:
+        """Return the UID of the only object with this name, or of an issue that is given by its number alone."""
+        kind, number, name = _split(subject)
         if not name:
             return self._issues.get(number) if kind is Issue else None
-        alike = self._named.get(name, [])
-        if not alike and len(name) >= _BEGINNING and not name[-1].isdigit():
-            alike = [one for known, items in self._named.items() if known.startswith(name) for one in items]
-        fitting = [one for one in alike if canonical(typed) in map(canonical, (one.body.name, self._labels[one.uid]))]
-        fitting = fitting or [one for one in alike if isinstance(one.body, kind)]
-        return fitting[0].uid if len(fitting) == 1 else None
+        candidates = self._named.get(name, [])
+        if not candidates and len(name) >= _BEGINNING and not name[-1].isdigit():
+            candidates = [
+                candidate
+                for full_name, items in self._named.items()
+                if full_name.startswith(name)
+                for candidate in items
+            ]
+        matches = [
+            candidate
+            for candidate in candidates
+            if canonical(subject) in map(canonical, (candidate.body.name, self._labels[candidate.uid]))
+        ]
+        matches = matches or [candidate for candidate in candidates if isinstance(candidate.body, kind)]
+        return matches[0].uid if len(matches) == 1 else None
 
 
-def _split(typed: str) -> tuple[type[Body], str, str]:
-    found = _CALLED.match(canonical(typed))
-    assert found is not None
-    return _KINDS.get(found[1], Body), (found[2] or "").rstrip("."), compared(found[3])
+def _split(subject: str) -> tuple[type[Body], str, str]:
+    """Split a subject into the kind of object, its number and its normalised name."""
+    match = _CALLED.match(canonical(subject))
+    assert match is not None
+    return _KINDS.get(match[1], Body), (match[2] or "").rstrip("."), compared(match[3])

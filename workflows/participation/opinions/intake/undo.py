@@ -44,22 +44,28 @@ class UndoOpinionImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        round_, act = _target(uow, stored)
-        found = list(dependencies_of(uow.session, round_, act))
-        if not found:
+        round_, action_id = _target(uow, stored)
+        dependencies = list(dependencies_of(uow.session, round_, action_id))
+        if not dependencies:
             ensure_open(round_)
-        return found
+        return dependencies
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        round_, act = _target(uow, stored)
-        return {one.digest: excerpt(round_, one) for one in uow.session.scalars(imported_by(round_, act)) if one.digest}
+        round_, action_id = _target(uow, stored)
+        return {
+            opinion.digest: excerpt(round_, opinion)
+            for opinion in uow.session.scalars(imported_by(round_, action_id))
+            if opinion.digest
+        }
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        round_, act = _target(uow, self.stored(uow))
-        opinions = uow.session.scalars(imported_by(round_, act))
-        return [Difference((text(excerpt(round_, one)),), label("added"), label("withheld")) for one in opinions]
+        round_, action_id = _target(uow, self.stored(uow))
+        opinions = uow.session.scalars(imported_by(round_, action_id))
+        return [
+            Difference((text(excerpt(round_, opinion)),), label("added"), label("withheld")) for opinion in opinions
+        ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -67,7 +73,7 @@ class UndoOpinionImport(UndoImport):
 
 
 def _target(uow: UnitOfWork, stored: StoredImport) -> tuple[Round, int]:
-    act = record_of(stored, OpinionRecord).act
-    if act is None:
+    action_id = record_of(stored, OpinionRecord).act
+    if action_id is None:
         raise NothingToUndo
-    return round_of(uow.session, int(stored.scope)), act
+    return round_of(uow.session, int(stored.scope)), action_id

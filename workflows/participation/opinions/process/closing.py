@@ -1,8 +1,7 @@
 """Closes and publishes the answers of a consultation round, and checks the preconditions for that.
 
-A plan must meet the same preconditions before it goes on. All checks run under the lock of the round, in the
-transaction of the step. Publishing keeps the round's evidence as it is, and enters what was promised in the register of
-remarks.
+A plan must meet the same preconditions before it proceeds. All checks run under the round's lock, in the step's
+transaction. Publishing stores the proof of each effect, and adds promises for a later plan to the register of remarks.
 """
 
 from __future__ import annotations
@@ -39,23 +38,23 @@ PUBLISHED: Final = "answers_published"
 
 
 def close_answers(session: Session, round_: Round, now: dt.datetime) -> None:
-    """Let nothing enter a round any more.
+    """Close a round's answers, after which it accepts no more opinions.
 
     Raises:
-        WindowOpen: The public was promised more time.
-        OpinionsUnanswered: One is held, or lacks its disposition or reason.
+        WindowOpen: The comment period has not ended.
+        OpinionsUnanswered: An opinion is held, or has no disposition or reason.
     """
     lock(session, round_)
-    held = round_.consultation
+    consultation = round_.consultation
     ensure_closed(round_, now)
     if waiver_of(session, round_) is None:
-        ensure_answered(session, round_, accepts_bare=held.window_opens_at is None)
-    held.answered_at = held.answered_at or now
+        ensure_answered(session, round_, accepts_bare=consultation.window_opens_at is None)
+    consultation.answered_at = consultation.answered_at or now
     session.flush()
 
 
 def ensure_publishable(session: Session, round_: Round, edition: int | None, now: dt.datetime) -> None:
-    """See that every answer has its reason and all that is accepted its effect; raises what these checks raise."""
+    """Close the answers, and check that each has a reason and that each accepted group has an effect."""
     close_answers(session, round_, now)
     if round_.consultation.window_opens_at is None and waiver_of(session, round_) is None:
         ensure_answered(session, round_)
@@ -63,7 +62,10 @@ def ensure_publishable(session: Session, round_: Round, edition: int | None, now
 
 
 def publish_answers(session: Session, round_: Round, edition: int | None, *, actor: Actor, now: dt.datetime) -> None:
-    """Publish a round once and tell the invited offices; raises as `ensure_publishable` does."""
+    """Publish a round, unless it is already published, and notify the invited offices.
+
+    The errors of `ensure_publishable` can be raised.
+    """
     if round_.consultation.published_at is None:
         ensure_publishable(session, round_, edition, now)
         publish(session, round_, edition=edition, actor=actor, now=now)
@@ -71,36 +73,39 @@ def publish_answers(session: Session, round_: Round, edition: int | None, *, act
 
 
 def publish_later(uow: UnitOfWork, round_: Round) -> None:
-    """Publish a round that has ended without that; raises also what `close_answers` and `ensure_effects` raise.
+    """Publish a round that ended without being published.
+
+    The errors of `close_answers` and `ensure_effects` can also be raised.
 
     Raises:
-        NotAuthorized: The actor is no drafter.
-        RoundAtWork: It has its task for that.
+        NotAuthorized: The actor is not a drafter.
+        RoundAtWork: The round has not ended, so it must be published through its task.
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    held = round_.consultation
+    consultation = round_.consultation
     if not round_.is_final:
         raise RoundAtWork
-    if held.published_at is None:
-        edition = held.amended_number or held.edition_number
+    if consultation.published_at is None:
+        edition = consultation.amended_number or consultation.edition_number
         close_answers(uow.session, round_, uow.now)
         ensure_effects(uow.session, round_, edition)
         publish(uow.session, round_, edition=edition, actor=uow.actor, now=uow.now)
 
 
 def open_rounds(session: Session, plan_key: str) -> list[Round]:
-    """Return the rounds of a plan that have not come to their end, the oldest first."""
-    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-    wanted = wanted.where(Document.plan_key == plan_key, Consultation.closed_at.is_(None))
-    found = session.execute(wanted.where(Consultation.published_at.is_(None)).order_by(Consultation.id))
-    return [Round(*one) for one in found]
+    """Return the rounds of a plan that are neither closed nor published, the oldest first."""
+    query = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    query = query.where(Document.plan_key == plan_key, Consultation.closed_at.is_(None))
+    rows = session.execute(query.where(Consultation.published_at.is_(None)).order_by(Consultation.id))
+    return [Round(*row) for row in rows]
 
 
 def settle_plan(session: Session, plan_key: str, *, announces: bool, actor: Actor, now: dt.datetime) -> None:
-    """Ask the same of rounds that were broken off, or whose diagram lacks the steps; raises as those steps do.
+    """Close the answers of a plan's rounds that were interrupted, or whose diagram lacks the closing steps.
 
-    What the public is still owed is published with the plan.
+    The checks and errors are the same as in those steps. If the plan is being announced, any answers that the public is
+    still owed are published with it.
     """
     for round_ in open_rounds(session, plan_key):
         close_answers(session, round_, now)
@@ -113,37 +118,52 @@ def settle_plan(session: Session, plan_key: str, *, announces: bool, actor: Acto
 
 
 def publish(session: Session, round_: Round, *, edition: int | None, actor: Actor, now: dt.datetime) -> None:
-    """Make the answers final and public, with the edition that came of them; the caller has asked the gate."""
-    held, drafts = round_.consultation, Drafts(session, round_, edition)
+    """Make the answers final and public, with the edition that resulted from them.
+
+    The caller must have checked the preconditions.
+    """
+    consultation, diff = round_.consultation, Drafts(session, round_, edition)
     for effect in effects_of(session, round_, NEEDS_EFFECT):
-        if proof := drafts.proof_of(effect):
+        if proof := diff.proof_of(effect):
             effect.proof = written(proof)
             if effect.kind == EffectKind.OBSERVATION:
                 effect.observation_id = _observe(session, round_, effect, now)
-    # From now on an answer stands even if its last opinion is withdrawn; one that reaches nobody never does.
+    # A published answer remains even if its last opinion is withdrawn. The answer of an already empty group is not
+    # published.
     session.execute(
         update(OpinionGroup).filter_by(consultation_id=round_.id).where(~HAS_OPINIONS).values(disposition=None)
     )
-    held.published_at, held.amended_number = now, edition if edition != held.edition_number else None
+    consultation.published_at, consultation.amended_number = (
+        now,
+        edition if edition != consultation.edition_number else None,
+    )
     session.flush()
     rows = rows_of(session, round_)
-    count = sum(one.count for one in rows)
-    sha256 = hashlib.sha256(orjson.dumps(sorted((one.id, one.disposition, one.reason) for one in rows))).hexdigest()
-    by = {"actor": actor.id, "capacity": actor.capacity, "at": now}
-    session.add(OpinionAct(consultation_id=round_.id, act="published", count=count, text=sha256, **by))
+    count = sum(row.count for row in rows)
+    sha256 = hashlib.sha256(orjson.dumps(sorted((row.id, row.disposition, row.reason) for row in rows))).hexdigest()
+    author = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+    session.add(OpinionAct(consultation_id=round_.id, act="published", count=count, text=sha256, **author))
     if rows:
-        attest(session, PUBLISHED, {"round": held.round, "opinions": count, "sha256": sha256}, by=actor)
+        attest(session, PUBLISHED, {"round": consultation.round, "opinions": count, "sha256": sha256}, by=actor)
     session.flush()
 
 
 def _observe(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
+    """Record an effect that is promised for a later plan as an open remark, and return the remark's ID."""
     document, group = round_.document, session.get_one(OpinionGroup, effect.group_id)
     remark = Observation(
-        document_id=document.id, unit=document.unit, body=PROMISED_IN, owner=drafters_of(document),
-        text=": ".join(filter(None, [group.topic, effect.text])), raised_on=round_.consultation.edition_number,
-        due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None), state=ObservationState.OPEN,
-        raised_at=now, proof="", about=group.about,
-    )  # fmt: skip
+        document_id=document.id,
+        unit=document.unit,
+        body=PROMISED_IN,
+        owner=drafters_of(document),
+        text=": ".join(filter(None, [group.topic, effect.text])),
+        raised_on=round_.consultation.edition_number,
+        due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None),
+        state=ObservationState.OPEN,
+        raised_at=now,
+        proof="",
+        about=group.about,
+    )
     session.add(remark)
     session.flush()
     return remark.id

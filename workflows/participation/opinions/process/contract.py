@@ -1,4 +1,4 @@
-"""The actions of the process `consultation`, and what its diagram must keep so that a round can be recorded."""
+"""The actions of the process `consultation`, and the steps that its diagram needs to record a round."""
 
 from __future__ import annotations
 

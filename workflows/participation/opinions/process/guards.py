@@ -1,6 +1,7 @@
-"""Where the gate stands: before the work that lets a plan go on, and at the tasks that lead to it.
+"""Enforces the consultation preconditions in the service tasks and user tasks that advance a plan.
 
-Work that fails leaves its task completed and the run stuck, so the task is refused as well, before the commit.
+If only the service task failed, the preceding user task would stay completed and the instance would stop with an
+incident. The user task is therefore rejected too, before the commit.
 """
 
 from __future__ import annotations
@@ -37,7 +38,8 @@ from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.states import Subject
 
 GATED: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
-"""The tasks of a plan itself at which its rounds are asked."""
+"""The tasks in a plan's own process at which its rounds are checked."""
+# Maps each guarded handler to whether it announces the plan.
 _ANNOUNCES: Final = {"plan.record_decision": False, "plan.submit": False, "plan.announce": True}
 _ENDS_PLAN: Final = ("plan.keep_unchanged", "plan.end")
 _SIGNING_UNCHANGED: Final = "sign_unchanged"
@@ -46,14 +48,20 @@ _AMEND_AGAIN: Final = "amend"
 
 
 def guarded(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
-    """Return the handlers of plans, with the gate before those that record a consent, hand in or announce."""
-    gates = {work: partial(_pass, handlers[work], announces=announces) for work, announces in _ANNOUNCES.items()}
-    endings = {work: partial(_end_plan, handlers[work]) for work in _ENDS_PLAN}
-    return {**handlers, **gates, **endings}
+    """Add the precondition checks to the handlers that record a decision, or submit, announce or end a plan."""
+    advancing = {
+        task_type: partial(_pass, handlers[task_type], announces=announces)
+        for task_type, announces in _ANNOUNCES.items()
+    }
+    endings = {task_type: partial(_end_plan, handlers[task_type]) for task_type in _ENDS_PLAN}
+    return {**handlers, **advancing, **endings}
 
 
 def guard_rounds(session: Session, event: object, now: dt.datetime) -> None:
-    """Refuse a task that would lead past the gate; let a round follow its run back."""
+    """Reject a task that would bypass the preconditions.
+
+    Also reopen a round's answers when its instance returns to the minutes or the answering step.
+    """
     if isinstance(event, engine.events.TaskCompleted):
         _check(session, event, now)
         if _hands_over(event):
@@ -74,7 +82,7 @@ def _pass(handler: TaskHandler, context: HandlerContext, *, announces: bool) -> 
 
 
 def _hands_over(event: engine.events.TaskCompleted) -> bool:
-    """Tell whether a task lets an edition go on. `check_submission` has already sealed the edition that it names."""
+    """Return whether a task submits an edition. `check_submission` has already sealed that edition."""
     if (text(event.variables, "outcome") or event.outcome) in _STAYS:
         return (event.process_id, event.element_id) in SENDING_STEPS
     return event.element_id in GATED or event.variables.get("edition") is not None
@@ -86,7 +94,7 @@ def _end_plan(handler: TaskHandler, context: HandlerContext) -> Mapping[str, obj
 
 
 def _ensure_periods_over(session: Session, plan_key: str, now: dt.datetime) -> None:
-    """A plan that has ended takes no opinions, so it cannot end during a comment period."""
+    """Refuse to end a plan during a comment period, because a plan that has ended accepts no opinions."""
     for round_ in open_rounds(session, plan_key):
         ensure_closed(round_, now)
 
@@ -107,6 +115,7 @@ def _check(session: Session, event: engine.events.TaskCompleted, now: dt.datetim
         if step == PUBLISHING and outcome != _AMEND_AGAIN:
             ensure_publishable(session, round_, sent_last(session, round_.document), now)
         elif step == ANSWERING:
-            if round_.consultation.window_opens_at is None:  # so that only what the form lacks is counted
+            # Store the form's answers before counting the missing ones.
+            if round_.consultation.window_opens_at is None:
                 keep_rows(session, round_, event.variables.get("answers"), by=event.actor, now=now)
             close_answers(session, round_, now)

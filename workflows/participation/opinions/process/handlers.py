@@ -39,12 +39,12 @@ from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.review.decision_sources import ensure_once, has_invited
 from workflows.plans.states import EditionState, OpinionState, Sector, Way
 
-_IN_ONE_FORM: Final = "consultation.keep_answers"  # only diagrams from before the register have it
+_IN_ONE_FORM: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
 _TAKEN_BACK: Final = "minutes taken back:"
 
 
 class ConsultationHandlers:
-    """The handlers of a consultation; `table` gives them their names."""
+    """The service task handlers of a consultation."""
 
     def __init__(self, parties: Parties, on_invited: Callable[[Session, Round, dt.datetime], None]) -> None:
         self._parties, self._on_invited = parties, on_invited
@@ -64,33 +64,33 @@ class ConsultationHandlers:
         }
 
     def open_consultation(self, context: HandlerContext) -> Answer:
-        """Open a round on an edition, which does not change any more, and propose whom to invite."""
+        """Seal an edition, open a round on it, and suggest whom to invite."""
         document = lifecycle.get_document(context.session, text(context.variables, "plan_key"))
-        wanted = number(context.variables, "edition")
-        if wanted is not None:
-            edition = lifecycle.get_edition(context.session, document, wanted)
+        edition_number = number(context.variables, "edition")
+        if edition_number is not None:
+            edition = lifecycle.get_edition(context.session, document, edition_number)
             lifecycle.seal(context.session, edition, EditionState.SUBMITTED, now=context.now)
-        opened = consultations.open_consultation(
-            context.session, document, edition=wanted, instance_id=context.instance_id, now=context.now
+        consultation = consultations.open_consultation(
+            context.session, document, edition=edition_number, instance_id=context.instance_id, now=context.now
         )
         parties = self._parties.of_consultation(context.session, document.unit, context.now)
         return {
-            "consultation": opened.id,
+            "consultation": consultation.id,
             "suggested": [{"sector": party.sector, "name": party.name} for party in parties],
         }
 
     def invite(self, context: HandlerContext) -> Answer:
-        """Invite; who has an inbox here may give opinions before the meeting."""
+        """Issue the invitations. Invitees with an inbox in the application can give opinions before the meeting."""
         round_ = _locked(context)
         consultation, document = round_.consultation, round_.document
         ensure_once(context, document, partial(has_invited, context.session))
-        known = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
+        parties = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
         invited = consultations.invite(
             context.session,
             consultation,
             context.variables.get("meeting"),
             context.variables.get("invitation"),
-            known=known,
+            known=parties,
             now=context.now,
         )
         if context.headers.get("public") == "window" and consultation.paper_id is None:
@@ -108,29 +108,29 @@ class ConsultationHandlers:
 
 
 def _keep_opinions(context: HandlerContext) -> Answer:
-    given, party = mapping(context.variables.get("given")), mapping(context.variables.get("participant"))
-    keep_written(context.session, _locked(context), given.get("opinions"), party, context.now)
+    form_answers, party = mapping(context.variables.get("given")), mapping(context.variables.get("participant"))
+    keep_written(context.session, _locked(context), form_answers.get("opinions"), party, context.now)
     return None
 
 
 def _keep_minutes(context: HandlerContext) -> Answer:
-    """Keep the minutes, and hand them back without their opinions."""
+    """Store the minutes, and return them to the process without their opinions."""
     round_, minutes = _locked(context), dict(mapping(context.variables.get("minutes")))
     consultations.keep_minutes(context.session, round_.consultation, minutes)
     keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
-    kept = {"minutes": minutes}
+    variables = {"minutes": minutes}
     if context.headers.get("opinions") == "register":
-        return kept
-    return {**kept, "unanswered": legacy_answers_form.rows_to_answer(context.session, round_)}
+        return variables
+    return {**variables, "unanswered": legacy_answers_form.rows_to_answer(context.session, round_)}
 
 
 def _count_opinions(context: HandlerContext) -> Answer:
     round_ = _locked(context)
-    found = tally(context.session, round_)
+    counts = tally(context.session, round_)
     return {
         "open_until": open_until(round_, context.now),
-        "opinion_count": found.to_account_for,
-        "unanswered": found.held + found.unanswered,
+        "opinion_count": counts.to_account_for,
+        "unanswered": counts.held + counts.unanswered,
     }
 
 
@@ -139,20 +139,23 @@ def _keep_answers(context: HandlerContext) -> Answer:
     legacy_answers_form.keep_rows(
         session, round_, context.variables.get("answers"), by=context.actor.id, now=context.now
     )
-    closed = _close_answers(context)
+    variables = _close_answers(context)
     tell_answered(session, round_.consultation, round_.document, now=context.now)
-    return closed
+    return variables
 
 
 def _close_answers(context: HandlerContext) -> Answer:
-    """Close the answers; the draft is sent anew where they ask for it, or where a newer one would stay behind."""
+    """Close the answers, and decide whether the draft must be submitted again.
+
+    It must be if an opinion was accepted, the round was held on paper, or a newer draft exists.
+    """
     round_, session = _locked(context), context.session
     with _or_back_to_the_task(context):
         close_answers(session, round_, context.now)
-    found, heard = tally(session, round_), round_.consultation.edition_number
+    counts, consulted_edition = tally(session, round_), round_.consultation.edition_number
     was_on_paper = round_.consultation.paper_id is not None  # its opinions are in the minutes, not in the register
-    must_amend = bool(found.taken) or was_on_paper or has_newer_draft(session, round_.document, heard)
-    return {"must_amend": must_amend, "opinion_count": found.to_account_for}
+    must_amend = bool(counts.taken) or was_on_paper or has_newer_draft(session, round_.document, consulted_edition)
+    return {"must_amend": must_amend, "opinion_count": counts.to_account_for}
 
 
 def _publish(context: HandlerContext) -> Answer:
@@ -164,23 +167,26 @@ def _publish(context: HandlerContext) -> Answer:
 
 
 def _close(context: HandlerContext) -> Answer:
-    """Close a round, an empty one with its report; one that owes something stays at work, and holds its plan up."""
+    """Close a round. An empty public round is also published.
+
+    A round with unanswered opinions or unpublished answers stays open and blocks its plan.
+    """
     round_, session, edition = _locked(context), context.session, number(context.variables, "edition")
-    held = round_.consultation
-    if not held.published_at:  # Published effects are checked against the edition that they were published with.
-        held.amended_number = edition if edition != held.edition_number else None
+    consultation = round_.consultation
+    if not consultation.published_at:  # Published effects are checked against their own edition.
+        consultation.amended_number = edition if edition != consultation.edition_number else None
     try:
         close_answers(session, round_, context.now)
     except (OpinionsUnanswered, WindowOpen):
         return None
-    is_public = held.window_opens_at is not None
-    is_owed = not held.published_at and (is_public or not _has_one_form(context))
-    is_owed = is_owed and not goes_unpublished(session, round_)
-    if is_owed and tally(session, round_).to_account_for:
+    is_public = consultation.window_opens_at is not None
+    needs_publishing = not consultation.published_at and (is_public or not _has_one_form(context))
+    needs_publishing = needs_publishing and not goes_unpublished(session, round_)
+    if needs_publishing and tally(session, round_).to_account_for:
         return None
-    if is_owed and is_public:
+    if needs_publishing and is_public:
         publish_answers(session, round_, edition, actor=context.actor, now=context.now)
-    held.closed_at = context.now
+    consultation.closed_at = context.now
     return None
 
 
@@ -205,7 +211,7 @@ def _answer_again(context: HandlerContext) -> None:
 def _consult_again(context: HandlerContext) -> None:
     round_ = _locked(context)
     round_.consultation.closed_at = None
-    if not tally(context.session, round_).to_account_for:  # its report has told nobody anything
+    if not tally(context.session, round_).to_account_for:  # An empty report can safely be unpublished.
         round_.consultation.published_at = None
     if not round_.consultation.published_at:
         round_.consultation.amended_number = None
@@ -219,18 +225,18 @@ def _locked(context: HandlerContext) -> Round:
 
 def _has_one_form(context: HandlerContext) -> bool:
     steps = context.process.elements.values() if context.process is not None else ()
-    return any(one.work is not None and one.work.type.text == _IN_ONE_FORM for one in steps)
+    return any(step.work is not None and step.work.type.text == _IN_ONE_FORM for step in steps)
 
 
 @contextmanager
 def _or_back_to_the_task(context: HandlerContext) -> Iterator[None]:
-    """Let a refusal take the way that the diagram has for it."""
+    """Convert a domain error into a BPMN error if the step has a boundary event."""
     try:
         yield
-    except DomainError as refused:
+    except DomainError as error:
         if context.process is None or not context.process.elements[context.element_id].boundary:
             raise
-        raise BpmnError("round_unsettled", str(refused)) from refused
+        raise BpmnError("round_unsettled", str(error)) from error
 
 
 CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
@@ -240,48 +246,56 @@ CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
     "consultation.close_answers": _answer_again,
     "consultation.close": _consult_again,
 }
-"""Publishing has none: people have been told."""
+"""The handlers that undo the service tasks. Publishing cannot be undone, because people have been notified."""
 
 
 def keep_written(
     session: Session, round_: Round, opinions: object, party: Mapping[str, object], now: dt.datetime
 ) -> None:
-    """Keep what an invited office has written."""
-    who = {"speaker": party.get("name"), "sector": party.get("sector")}
-    said = [_read({**row, **who}, Way.INVITED, BEFORE, now) for row in rows(opinions) if text(row, "text")]
-    enter(session, round_, said)
+    """Store the opinions that an invited office has written."""
+    sender = {"speaker": party.get("name"), "sector": party.get("sector")}
+    new_opinions = [_read({**row, **sender}, Way.INVITED, BEFORE, now) for row in rows(opinions) if text(row, "text")]
+    enter(session, round_, new_opinions)
 
 
 def keep_spoken(session: Session, round_: Round, opinions: object, now: dt.datetime) -> None:
-    """Keep what was said in the meeting; words that minutes had before they were taken back keep group and answer."""
+    """Store the opinions that were given in the meeting.
+
+    An opinion with the same text as one in previously undone minutes keeps that opinion's group and answer.
+    """
     earlier: dict[str, list[Opinion]] = {}
-    for one in _spoken(session, round_):
-        if (one.once or "").startswith(_TAKEN_BACK):
-            earlier.setdefault(one.text, []).append(one)
-    new = []
-    for said in (_read(row, Way.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")):
-        if same := earlier.get(said.text):
-            kept = same.pop(0)
-            kept.sector, kept.speaker, kept.on_what, kept.once = said.sector, said.speaker, said.on_what, None
+    for opinion in _spoken(session, round_):
+        if (opinion.once or "").startswith(_TAKEN_BACK):
+            earlier.setdefault(opinion.text, []).append(opinion)
+    new_opinions = []
+    for spoken in (_read(row, Way.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")):
+        if same_text := earlier.get(spoken.text):
+            existing = same_text.pop(0)
+            existing.sector, existing.speaker, existing.on_what, existing.once = (
+                spoken.sector,
+                spoken.speaker,
+                spoken.on_what,
+                None,
+            )
         else:
-            new.append(said)
-    enter(session, round_, new)
-    for struck in (one for same in earlier.values() for one in same):
-        session.delete(struck)
+            new_opinions.append(spoken)
+    enter(session, round_, new_opinions)
+    for obsolete in (opinion for same_text in earlier.values() for opinion in same_text):
+        session.delete(obsolete)
 
 
 def drop_spoken(session: Session, round_: Round) -> None:
-    """Forget the opinions of minutes that are taken back; those that were worked on wait for the next minutes."""
-    for one in _spoken(session, round_):
-        if one.group_id is None and one.public_text is None and one.state == OpinionState.IN:
-            session.delete(one)
+    """Delete the opinions of undone minutes. Opinions that staff have worked on are kept for the next minutes."""
+    for opinion in _spoken(session, round_):
+        if opinion.group_id is None and opinion.public_text is None and opinion.state == OpinionState.IN:
+            session.delete(opinion)
         else:
-            one.once = f"{_TAKEN_BACK}{one.id}"
+            opinion.once = f"{_TAKEN_BACK}{opinion.id}"
 
 
 def _spoken(session: Session, round_: Round) -> Collection[Opinion]:
-    wanted = select(Opinion).where(Opinion.consultation_id == round_.id, Opinion.channel == MEETING)
-    return session.scalars(wanted.order_by(Opinion.id)).all()
+    query = select(Opinion).where(Opinion.consultation_id == round_.id, Opinion.channel == MEETING)
+    return session.scalars(query.order_by(Opinion.id)).all()
 
 
 def _read(row: Mapping[str, object], way: Way, channel: str, now: dt.datetime) -> NewOpinion:

@@ -1,4 +1,7 @@
-"""Diagrams from before the register answer each opinion in a row of one form; each row becomes a group of one."""
+"""Supports diagrams that predate the opinion register and answer all opinions in one form.
+
+Each row of that form answers one opinion, which gets a group of its own.
+"""
 
 from __future__ import annotations
 
@@ -15,33 +18,33 @@ from workflows.plans.consultation.consultations import BEFORE, MEETING, SECTOR_N
 from workflows.plans.models import IS_IN, Opinion, OpinionGroup
 from workflows.plans.states import OpinionState, Sector
 
-_FROM_ELSEWHERE: Final = 100  # rows for what no task has brought; the gate names the rest, and the register has them
+_FROM_ELSEWHERE: Final = 100  # Further opinions must be answered in the register.
 
 
 def rows_to_answer(session: Session, round_: Round) -> list[dict[str, object]]:
     """Return the rows of the form."""
-    waits = (IS_IN & Opinion.disposition.is_(None)) | (Opinion.state == OpinionState.HELD)
-    wanted = select(Opinion).where(Opinion.consultation_id == round_.id, waits).order_by(Opinion.id)
-    of_tasks = Opinion.channel.in_((BEFORE, MEETING))
+    is_unanswered = (IS_IN & Opinion.disposition.is_(None)) | (Opinion.state == OpinionState.HELD)
+    query = select(Opinion).where(Opinion.consultation_id == round_.id, is_unanswered).order_by(Opinion.id)
+    is_from_task = Opinion.channel.in_((BEFORE, MEETING))
     return [
-        {"id": one.id, "speaker": _speaker(one), "on_what": unless_dash(one.on_what), "text": one.text}
-        for some in (wanted.where(of_tasks), wanted.where(~of_tasks).limit(_FROM_ELSEWHERE))
-        for one in session.scalars(some)
+        {"id": opinion.id, "speaker": _speaker(opinion), "on_what": unless_dash(opinion.on_what), "text": opinion.text}
+        for channel_query in (query.where(is_from_task), query.where(~is_from_task).limit(_FROM_ELSEWHERE))
+        for opinion in session.scalars(channel_query)
     ]
 
 
 def keep_rows(session: Session, round_: Round, answers: object, *, by: str, now: dt.datetime) -> None:
-    """Answer the opinions that rows name; one leaves its group where that has another answer.
+    """Store the answer in each row. An opinion leaves its group if the group has a different answer.
 
     Raises:
-        ReasonRequired: A row does not accept all of its opinion, and does not say why.
+        ReasonRequired: A row does not fully accept its opinion, and gives no reason.
     """
     answered = []
-    for opinion, own, row in _named(session, round_, answers):
-        said = {"disposition": disposition_of(row), "reason": text(row, "reason")}
-        if [opinion.disposition, opinion.reason] != [*said.values()]:
-            group = own or OpinionGroup(consultation_id=round_.id, topic=opinion.on_what, revision=0)
-            _write(opinion, group, **said, answered_at=now, answered_by=by)
+    for opinion, single_group, row in _named(session, round_, answers):
+        answer = {"disposition": disposition_of(row), "reason": text(row, "reason")}
+        if [opinion.disposition, opinion.reason] != [*answer.values()]:
+            group = single_group or OpinionGroup(consultation_id=round_.id, topic=opinion.on_what, revision=0)
+            _write(opinion, group, **answer, answered_at=now, answered_by=by)
             answered.append((opinion, group))
     session.add_all(group for _opinion, group in answered)
     session.flush()
@@ -50,23 +53,25 @@ def keep_rows(session: Session, round_: Round, answers: object, *, by: str, now:
 
 
 def drop_rows(session: Session, round_: Round, answers: object) -> None:
-    """Forget the answers of a form that is taken back."""
-    for opinion, own, _row in _named(session, round_, answers):
-        if own is not None:
-            _write(opinion, own, disposition=None, reason="", answered_at=None, answered_by=None)
+    """Clear the answers of a form whose task was undone."""
+    for opinion, single_group, _row in _named(session, round_, answers):
+        if single_group is not None:
+            _write(opinion, single_group, disposition=None, reason="", answered_at=None, answered_by=None)
 
 
 def _named(
     session: Session, round_: Round, answers: object
 ) -> Iterator[tuple[Opinion, OpinionGroup | None, Mapping[str, object]]]:
-    """Yield the opinion of each row, with its group where it is alone in that."""
+    """Yield each row's opinion, its group if the opinion is the only member, and the row."""
     if not (by_id := {number(row, "id"): row for row in rows(answers)}):
         return
     lock(session, round_)
-    of_round = (Opinion.consultation_id == round_.id, IS_IN)
-    alone = select(Opinion.group_id).where(*of_round).group_by(Opinion.group_id).having(func.count() == 1)
-    groups = {one.id: one for one in session.scalars(select(OpinionGroup).where(OpinionGroup.id.in_(alone)))}
-    for opinion in session.scalars(select(Opinion).where(*of_round).order_by(Opinion.id)).all():
+    conditions = (Opinion.consultation_id == round_.id, IS_IN)
+    single_group_ids = select(Opinion.group_id).where(*conditions).group_by(Opinion.group_id).having(func.count() == 1)
+    groups = {
+        group.id: group for group in session.scalars(select(OpinionGroup).where(OpinionGroup.id.in_(single_group_ids)))
+    }
+    for opinion in session.scalars(select(Opinion).where(*conditions).order_by(Opinion.id)).all():
         if opinion.id in by_id:
             yield opinion, groups.get(opinion.group_id or 0), by_id[opinion.id]
 

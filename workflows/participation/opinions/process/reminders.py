@@ -32,14 +32,14 @@ _LATELY: Final = dt.timedelta(days=7)
 
 
 class Reminder:
-    """A job that the worker calls after each beat; the keys of its messages see that nothing is told twice."""
+    """A job that the worker calls after each poll. The keys of its notifications prevent duplicates."""
 
     def __init__(self, engine: ProcessEngine, days: int, *, is_public: bool) -> None:
         self._engine, self._days, self._is_public = engine, days, is_public
         self._next: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:
-        """Look what waits, unless that was done just now."""
+        """Send the reminders that are due, unless the last check was too recent."""
         if self._next and now < self._next:
             return
         self._next = now + _EVERY
@@ -52,19 +52,21 @@ class Reminder:
 
     def _of_waiting(self, session: Session, now: dt.datetime) -> Iterator[Notice]:
         ended = func.coalesce(Consultation.published_at, Consultation.closed_at)
-        at_work = (ended.is_(None) | (ended > now - _LATELY), Document.state.not_in(FINAL_STATES))
+        active_conditions = (ended.is_(None) | (ended > now - _LATELY), Document.state.not_in(FINAL_STATES))
         is_held, today = Opinion.state == OpinionState.HELD, day_of(now)
-        for round_id in session.scalars(select(Consultation.id).join(Document).where(*at_work)).all():
+        for round_id in session.scalars(select(Consultation.id).join(Document).where(*active_conditions)).all():
             round_ = round_of(session, round_id)
             if not _office_has_opened(session, round_, now):
                 continue
-            waits = is_held | (IS_IN & UNREAD) if self._is_public and round_.consultation.window_opens_at else is_held
-            wanted = select(func.count(), func.count().filter(is_held))
-            count, held = session.execute(wanted.where(Opinion.consultation_id == round_id, waits)).one()
+            is_unread = (
+                is_held | (IS_IN & UNREAD) if self._is_public and round_.consultation.window_opens_at else is_held
+            )
+            query = select(func.count(), func.count().filter(is_held))
+            count, held_count = session.execute(query.where(Opinion.consultation_id == round_id, is_unread)).one()
             if count:
-                since = first_entered_at(session, round_, waits) or now
+                since = first_entered_at(session, round_, is_unread) or now
                 due = due_on(session, round_, since, self._days).isoformat()
-                facts = {"count": count, "held": held, "read_by": due}
+                facts = {"count": count, "held": held_count, "read_by": due}
                 yield from _to_drafters(session, round_, f"opinions:{round_id}:{today}", facts, now)
 
 
@@ -81,17 +83,29 @@ def _of_lost_effects(session: Session, now: dt.datetime) -> Iterator[Notice]:
 
 def _of_threats(session: Session, now: dt.datetime) -> Iterator[Notice]:
     unread = Opinion.state.in_([OpinionState.HELD, OpinionState.NEXT, OpinionState.WITHDRAWN])
-    by_index = (Opinion.consultation_id.in_(select(Consultation.id)), unread)
-    is_news = (Opinion.state == OpinionState.HELD) | (Opinion.given_at > now - _LATELY)
-    wanted = select(Opinion.consultation_id, func.count(), func.max(Opinion.given_at))
-    wanted = wanted.where(*by_index, UNREAD_THREAT, THREATS, is_news).group_by(Opinion.consultation_id)
-    for round_id, count, newest in session.execute(wanted).all():
+    indexed_conditions = (Opinion.consultation_id.in_(select(Consultation.id)), unread)
+    is_held_or_recent = (Opinion.state == OpinionState.HELD) | (Opinion.given_at > now - _LATELY)
+    query = select(Opinion.consultation_id, func.count(), func.max(Opinion.given_at))
+    query = query.where(*indexed_conditions, UNREAD_THREAT, THREATS, is_held_or_recent).group_by(
+        Opinion.consultation_id
+    )
+    for round_id, count, newest in session.execute(query).all():
         key = f"threats:{round_id}:{day_of(newest)}"
         yield from _to_drafters(session, round_of(session, round_id), key, {"threats": count}, now)
 
 
-def _to_drafters(session: Session, round_: Round, key: str, said: dict[str, object], now: dt.datetime) -> list[Notice]:
+def _to_drafters(
+    session: Session, round_: Round, key: str, details: dict[str, object], now: dt.datetime
+) -> list[Notice]:
     position = drafters_of(round_.document)
-    facts = {"business_key": round_.document.plan_key, "group": position, "as": "concerned", "round": round_.key} | said
-    people = sorted({one.person for one in holders_of_any(session, [position], now)})
-    return [Notice(person_id=one, kind=MessageKind.OPINIONS_WAIT, key=key, facts=facts, urgent=True) for one in people]
+    facts = {
+        "business_key": round_.document.plan_key,
+        "group": position,
+        "as": "concerned",
+        "round": round_.key,
+    } | details
+    people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
+    return [
+        Notice(person_id=person_id, kind=MessageKind.OPINIONS_WAIT, key=key, facts=facts, urgent=True)
+        for person_id in people
+    ]

@@ -1,4 +1,4 @@
-"""The gate: no plan goes on while an opinion is without disposition or reason."""
+"""Counts a round's opinions, and blocks the plan while an opinion has no disposition or reason."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from workflows.plans.states import Disposition, OpinionState
 
 @dataclass(frozen=True, slots=True)
 class Tally:
-    """How many opinions of a round are in each state. Staff pages, public pages and reports all show these."""
+    """The number of a round's opinions in each state. Staff pages, public pages and reports all use it."""
 
     held: int
     admitted: int
@@ -31,43 +31,43 @@ class Tally:
     unreleased: int
     shown: int
     dispositions: Mapping[str | None, int]  # of admitted and held opinions; None counts those without an answer
-    ways: Mapping[str, int]  # of admitted and held opinions
+    ways: Mapping[str, int]  # admitted and held opinions, by channel
     grounds: Mapping[str, int]  # of withheld opinions
 
     @property
     def waiting(self) -> int:
-        """How many wait for an official to read them, either to admit them or to publish their text."""
+        """The number of opinions that an official must still read, to admit them or to publish their text."""
         return self.held + self.unreleased
 
     @property
     def hidden(self) -> int:
-        """How many admitted texts an official has read and decided not to show."""
+        """The number of admitted opinions whose text an official has decided not to show."""
         return self.admitted - self.shown - self.unreleased
 
     @property
     def received(self) -> int:
-        """How many have come in. Those that wait for the next round are counted there."""
+        """The number of opinions received. Late opinions are counted in the next round instead."""
         return self.to_account_for + self.withdrawn
 
     @property
     def to_account_for(self) -> int:
-        """How many somebody has to stand for before the public."""
+        """The number of opinions that the unit must account for in public: held, admitted and withheld ones."""
         return self.held + self.admitted + self.withheld
 
 
 def tally(session: Session, round_: Round) -> Tally:
     """Count the opinions of a round, in one statement."""
-    of_admitted = {
+    admitted_conditions = {
         "unsorted": Opinion.group_id.is_(None),
         "unanswered": Opinion.disposition.is_(None) | (Opinion.reason == ""),
         "taken": Opinion.disposition.in_(TAKEN),
         "unreleased": Opinion.public_text.is_(None),
         "shown": Opinion.public_text != "",
     }
-    by = (Opinion.way, Opinion.state, Opinion.disposition, Opinion.ground)
-    parts = (func.count().filter(IS_IN, one).label(name) for name, one in of_admitted.items())
-    wanted = select(*by, func.count().label("total"), *parts).where(Opinion.consultation_id == round_.id)
-    rows = session.execute(wanted.group_by(*by).order_by(*by)).all()
+    grouping = (Opinion.way, Opinion.state, Opinion.disposition, Opinion.ground)
+    parts = (func.count().filter(IS_IN, condition).label(name) for name, condition in admitted_conditions.items())
+    query = select(*grouping, func.count().label("total"), *parts).where(Opinion.consultation_id == round_.id)
+    rows = session.execute(query.group_by(*grouping).order_by(*grouping)).all()
     states, ways, grounds = Counter[str](), Counter[str](), Counter[str]()
     dispositions = Counter[str | None](dict.fromkeys(Disposition, 0))
     for row in rows:
@@ -86,30 +86,30 @@ def tally(session: Session, round_: Round) -> Tally:
         dispositions=dict(dispositions),
         ways=dict(ways),
         grounds=dict(sorted(grounds.items())),
-        **{name: sum(getattr(row, name) for row in rows) for name in of_admitted},
+        **{name: sum(getattr(row, name) for row in rows) for name in admitted_conditions},
     )
 
 
 def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> Tally:
-    """Lock a round, so that nothing enters until the commit, and see that all in it is answered.
+    """Check that all of a round's opinions are answered, and lock it so that none is added before the commit.
 
-    With `accepts_bare` what is wholly accepted needs no reason, as in the form of diagrams from before the register.
+    With `accepts_bare`, a fully accepted opinion needs no reason, as in diagrams that predate the register.
 
     Raises:
-        OpinionsUnanswered: One is held, or lacks its disposition or reason.
+        OpinionsUnanswered: An opinion is held, or has no disposition or reason.
     """
     lock(session, round_)
-    found = tally(session, round_)
-    if accepts_bare and found.unanswered:
+    counts = tally(session, round_)
+    if accepts_bare and counts.unanswered:
         bare = (IS_IN, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
         excused = session.scalars(select(func.count()).where(Opinion.consultation_id == round_.id, *bare)).one()
-        found = replace(found, unanswered=found.unanswered - excused)
-    if found.held or found.unanswered:
+        counts = replace(counts, unanswered=counts.unanswered - excused)
+    if counts.held or counts.unanswered:
         raise OpinionsUnanswered(
-            f"Expected an answer to every opinion of {round_.key}, but {found.unanswered} have none and "
-            f"{found.held} are held; settle them in the register.",
+            f"Expected an answer to every opinion of {round_.key}, but {counts.unanswered} have none and "
+            f"{counts.held} are held; settle them in the register.",
             round=round_.key,
-            held=found.held,
-            unanswered=found.unanswered,
+            held=counts.held,
+            unanswered=counts.unanswered,
         )
-    return found
+    return counts

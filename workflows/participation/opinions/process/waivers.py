@@ -1,4 +1,7 @@
-"""The one way past the gate: a step that two administrators have left out, with their reason and a law or rule."""
+"""Finds waivers, which are the only exception to the consultation preconditions.
+
+A waiver is a step that two administrators have skipped, with a reason and a legal basis.
+"""
 
 from __future__ import annotations
 
@@ -12,19 +15,19 @@ from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, v
 
 
 def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
-    """Return the last repair by which a round went on without all its answers, or without their publication."""
-    wanted = select(LeftOutStep).where(
+    """Return the latest repair that let a round continue without all its answers, or without publishing them."""
+    query = select(LeftOutStep).where(
         LeftOutStep.business_key == round_.document.plan_key,
         LeftOutStep.instance_id == round_.consultation.process_instance_id,
         LeftOutStep.at >= round_.consultation.opened_at,
         LeftOutStep.element_id.in_((ANSWERING[1], PUBLISHING[1], CONSULTING)),
         LeftOutStep.legal_basis != "",
     )
-    found = session.scalar(wanted.order_by(LeftOutStep.id.desc()).limit(1))
-    return view_of(found) if found is not None else None
+    skipped_step = session.scalar(query.order_by(LeftOutStep.id.desc()).limit(1))
+    return view_of(skipped_step) if skipped_step is not None else None
 
 
 def goes_unpublished(session: Session, round_: Round) -> bool:
-    """Tell whether the publication of a round was left out, alone or with the whole consultation."""
+    """Return whether the publication of a round was skipped, alone or with the whole consultation."""
     waiver = waiver_of(session, round_)
     return waiver is not None and waiver.element_id != ANSWERING[1]

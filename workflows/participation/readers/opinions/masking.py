@@ -1,4 +1,4 @@
-"""Removes from an opinion list what identifies its senders, before the sheet is stored or shown.
+"""Masks the data that identifies the senders in an opinion list, before the sheet is stored or shown.
 
 For a column that is not imported, its cells decide whether it could identify the senders.
 """
@@ -41,6 +41,7 @@ _ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที
 _NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")
 _REMARK: Final = re.compile(r"^\d+[.)]\s*|\s*[(,\n].*", re.DOTALL)
 _BORN_BEFORE: Final = 2015
+# A column is suspect if one in this many of its distinct cells looks personal.
 _ONE_IN: Final = 3
 
 _SUSPECT: Final = "suspect"
@@ -53,33 +54,33 @@ def mask_opinions(opened: Opened, choices: Choices | None = None) -> Opened:
     A number inside an opinion's text stays, because the opinion is imported with it and held for moderation.
     """
     choices = validated(choices or {}, opened)
-    tables = [[_with_chosen(one, choices) for one in sender_tables(sheet)] for sheet in opened.sheets]
-    names = Names(sender_in(table, row) for found in tables for table in found for row in table.rows)
+    tables = [[_with_chosen(table, choices) for table in sender_tables(sheet)] for sheet in opened.sheets]
+    names = Names(sender_in(table, row) for sheet_tables in tables for table in sheet_tables for row in table.rows)
     digests = dict(opened.digests)
-    if any(column.field == NAME for found in tables for table in found for column in table.columns):
+    if any(column.field == NAME for sheet_tables in tables for table in sheet_tables for column in table.columns):
         with suppress(FileUnreadable):
             for line in read_opinions(opened, choices=choices).lines:
                 if (masked := names.struck(line.nameless)) != line.text:
                     digests[digest_key(line.at, masked)] = line.digest or digest_of(line.text)
-    has_text = any(table.of_field(TEXT) for found in tables for table in found)
-    tables = [[_with_suspects(table, has_text=has_text) for table in found] for found in tables]
-    sheets = [_masked(sheet, found, names) for sheet, found in zip(opened.sheets, tables, strict=True)]
+    has_text = any(table.of_field(TEXT) for sheet_tables in tables for table in sheet_tables)
+    tables = [[_with_suspects(table, has_text=has_text) for table in sheet_tables] for sheet_tables in tables]
+    sheets = [_masked(sheet, sheet_tables, names) for sheet, sheet_tables in zip(opened.sheets, tables, strict=True)]
     return replace(opened, sheets=sheets, digests=digests)
 
 
 def _with_chosen(table: Table, choices: Choices) -> Table:
-    def column(one: Column) -> Column:
+    def apply_choice(one: Column) -> Column:
         subjects = (f"{letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
         field = next(filter(None, (chosen(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None)
         if field in IMPORTED:
             return replace(one, is_chosen=True)
         return replace(one, field=field) if field in PLACEHOLDERS and one.field != NAME else one
 
-    return replace(table, columns=[*map(column, table.columns)])
+    return replace(table, columns=[*map(apply_choice, table.columns)])
 
 
 def _with_suspects(table: Table, *, has_text: bool) -> Table:
-    """Mark the unused columns that may identify senders. `has_text` tells whether the file has known opinions."""
+    """Mark the unused columns that may identify senders. `has_text` is true if the file has an opinion column."""
 
     def is_suspect(column: Column) -> bool:
         if column.field not in {None, OTHER} or column.is_chosen or column.is_hidden:
@@ -87,51 +88,53 @@ def _with_suspects(table: Table, *, has_text: bool) -> Table:
         texts = [shown(row.values[column.at]).strip() for row in table.rows if column.at < len(row.values)]
         return may_identify(texts, may_be_opinions=not has_text)
 
-    return replace(table, columns=[replace(one, field=_SUSPECT) if is_suspect(one) else one for one in table.columns])
+    return replace(
+        table, columns=[replace(column, field=_SUSPECT) if is_suspect(column) else column for column in table.columns]
+    )
 
 
 def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
     fields: dict[int, dict[int, str]] = {}
     senders: dict[int, str] = {}
     for table in tables:
-        kept = {at: field for field in (TEXT, MARK) for at in table.of_field(field)}
-        personal = {one.at: one.field for one in table.columns if one.field in PLACEHOLDERS}
+        imported = {column_index: field for field in (TEXT, MARK) for column_index in table.of_field(field)}
+        personal = {column.at: column.field for column in table.columns if column.field in PLACEHOLDERS}
         suspects = dict.fromkeys(table.of_field(_SUSPECT), _SUSPECT)
         for row in table.rows:
             if not is_label(row):
-                is_heading = kept and len(row.values) == 1
-                fields[row.number] = ({} if is_heading else suspects) | kept | fields.get(row.number, {}) | personal
+                is_heading = imported and len(row.values) == 1
+                fields[row.number] = ({} if is_heading else suspects) | imported | fields.get(row.number, {}) | personal
                 senders[row.number] = senders.get(row.number) or sender_in(table, row)
 
-    def special(row: Row, at: int, text: str) -> str | None:
-        field = fields.get(row.number, {}).get(at)
+    def mask_cell(row: Row, column_index: int, text: str) -> str | None:
+        field = fields.get(row.number, {}).get(column_index)
         if field in PLACEHOLDERS:
             return PLACEHOLDERS[field]
         if field == _SUSPECT:
             return hidden_text(text)
         if field is not None:
             return names.struck(text, senders[row.number])
-        if at in sheet.hidden_columns:
+        if column_index in sheet.hidden_columns:
             return None
         nameless = without_full_names(names.struck(text))
         if "@" in nameless:
             nameless = _EMAIL.sub(PLACEHOLDERS[CONTACT], nameless)
         return None if nameless == text else mask_numbers(nameless)
 
-    return mask_sheet(sheet, tables, special)
+    return mask_sheet(sheet, tables, mask_cell)
 
 
 def may_identify(texts: Sequence[str], *, may_be_opinions: bool) -> bool:
-    """Tell whether a third of a column's cells look like names, accounts, addresses or dates of birth.
+    """Return whether a third of a column's cells look like names, accounts, addresses or dates of birth.
 
-    Sentences do not. Neither do single words that repeat, or that may be the opinions of a file without any others.
+    Sentences do not count. Single words do not count if they repeat, or if they may be the file's only opinions.
     """
     answers = [text for text in texts if any(map(str.isalnum, text)) and not is_no_comment(text)]
     distinct = set(answers)
-    found = [text for text in distinct if _looks_personal(text)]
+    personal = [text for text in distinct if _looks_personal(text)]
     if may_be_opinions or 2 * len(distinct) <= len(answers):
-        found = [text for text in found if " " in text or split_name(text)[0]]
-    return _ONE_IN * len(found) >= len(distinct) > 0
+        personal = [text for text in personal if " " in text or split_name(text)[0]]
+    return _ONE_IN * len(personal) >= len(distinct) > 0
 
 
 def _looks_personal(text: str) -> bool:

@@ -1,4 +1,4 @@
-"""Tells the answers to a form's closed questions (scores, scales, yes or no) from free text."""
+"""Distinguishes the answers to a form's closed questions (scores, scales, yes or no) from free text."""
 
 from __future__ import annotations
 
@@ -26,19 +26,22 @@ _MOST: Final = 0.8
 
 
 def is_rating(text: str) -> bool:
-    """Tell whether a text is nothing but a point on a scale."""
+    """Return whether a text is only a point on a scale."""
     return 0 < len(text) <= _LONGEST and bool(
         _SCALE.fullmatch(plain_heading(_LETTER.sub("", text))) or _SCORE.fullmatch(text)
     )
 
 
 def is_no_comment(text: str) -> bool:
-    """Tell whether an answer only says that the sender has nothing to add."""
+    """Return whether an answer only says that the sender has nothing to add."""
     return len(text) <= _LONGEST and _NO_COMMENT.fullmatch(plain_heading(text)) is not None
 
 
 def is_closed_question(heading: str, texts: Sequence[str]) -> bool:
-    """Tell whether a column holds only ratings, or the few short options of a grid question: `Question [item]`."""
+    """Return whether a column holds only ratings, or the few short options of a grid question.
+
+    A grid question has a heading of the form `Question [item]`.
+    """
     answers = [text for text in texts if text.strip("-–— ") and not is_no_comment(text)]
     distinct = set(answers)
     if not answers or max(map(len, distinct)) > _LONGEST:

@@ -1,4 +1,4 @@
-"""Lists of opinions: what was said, when, by which sector, on what, and how it came; never by whom."""
+"""Reads the text, date, sector, subject and channel of each opinion in a list, but never its sender."""
 
 from __future__ import annotations
 
@@ -38,9 +38,9 @@ from workflows.participation.readers.opinions.rows import OpinionLine, OpinionRe
 from workflows.participation.readers.opinions.sender_names import Names
 
 __all__ = ["OpinionLine", "OpinionList", "digest_key", "read_opinions"]
-_JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # such as an export, whose keys pass for headings
+_JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # The keys of a JSON export could be mistaken for headings.
 _COUNTED: Final = "ข้อ|รายการ|ความคิดเห็น|ความเห็น"
-_COUNTED_IN_TOTAL: Final = f"{_COUNTED}|เรื่อง|คน|ราย"  # In a title, people are those who attended.
+_COUNTED_IN_TOTAL: Final = f"{_COUNTED}|เรื่อง|คน|ราย"  # In a title, a number of people means the attendees.
 _KIND: Final = TableKind(
     field_of=field_of, is_enough=is_enough, detect=tables_of, fields=FIELDS, required=TEXT, ignored=OTHER
 )
@@ -48,7 +48,7 @@ _KIND: Final = TableKind(
 
 @dataclass(frozen=True, slots=True)
 class OpinionList:
-    """What a file says."""
+    """The opinions in a file, with the findings and the interpretation from reading it."""
 
     lines: Sequence[OpinionLine]
     findings: Sequence[Finding]
@@ -59,19 +59,19 @@ def read_opinions(content: bytes | Opened, *, choices: Choices | None = None) ->
     """Read a list of opinions.
 
     Raises:
-        FileUnreadable: It is no such list; `reason` says why.
+        FileUnreadable: The file is not a list of opinions. The error's `reason` says why.
     """
     reading = interpret(content, choices, _read)
     return OpinionList(reading.lines, reading.findings, reading.interpretation)
 
 
-def digest_key(at: Place, masked_text: str) -> str:
+def digest_key(place: Place, masked_text: str) -> str:
     """Return the key of an opinion in `Opened.digests`."""
-    return f"{at.sheet}:{at.row}:{digest_of(masked_text)}"
+    return f"{place.sheet}:{place.row}:{digest_of(masked_text)}"
 
 
 def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
-    """Return the tables as the user chose them, except that a column of personal data stays one."""
+    """Return the tables with the user's choices applied. A column of personal data cannot be reassigned."""
     if _JSON.match("\n".join(shown(row.values[0]) for row in sheet.rows[:3])):
         return []
     # A summary that counts opinions has the same headings as a list of them, so headings alone need a user's choice.
@@ -81,31 +81,44 @@ def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
         return tables
     personal: dict[int, dict[int, str | None]] = {}
     for detected in sender_tables(sheet):
-        fields = {one.at: one.field for one in detected.columns if one.field in PLACEHOLDERS}
+        fields = {column.at: column.field for column in detected.columns if column.field in PLACEHOLDERS}
         personal |= {row.number: {**personal.get(row.number, {}), **fields} for row in detected.rows}
 
     def protected(table: Table) -> Table:
-        kept = next((personal[row.number] for row in table.rows if row.number in personal), {})
-        return replace(table, columns=[replace(one, field=kept.get(one.at, one.field)) for one in table.columns])
+        personal_fields = next((personal[row.number] for row in table.rows if row.number in personal), {})
+        return replace(
+            table,
+            columns=[replace(column, field=personal_fields.get(column.at, column.field)) for column in table.columns],
+        )
 
     return [_without_masked(protected(without_chosen_numbers(table)), interpreter) for table in tables]
 
 
 def _without_masked(table: Table, interpreter: Interpreter) -> Table:
     """Ask the user to withdraw the choice of a column whose cells were not stored."""
-    picked = (one.at for one in table.columns if one.is_chosen and one.field in IMPORTED and not one.is_hidden)
-    masked = [at for at in picked if any(HIDDEN in row.values[at : at + 1] for row in table.rows)]
-    for at in masked:
+    picked = (
+        column.at for column in table.columns if column.is_chosen and column.field in IMPORTED and not column.is_hidden
+    )
+    masked = [
+        column_index
+        for column_index in picked
+        if any(HIDDEN in row.values[column_index : column_index + 1] for row in table.rows)
+    ]
+    for column_index in masked:
         choice = Choice(
             aspect=Aspect.COLUMN,
-            subject=table.subject(at),
+            subject=table.subject(column_index),
             sheet=table.sheet.name,
             value=IGNORE,
-            source=table.heading_cell(at),
+            source=table.heading_cell(column_index),
             options=(IGNORE,),
         )
-        interpreter.add_question(Question(choice=choice, reason="masked_column", facts={"column": letters(at)}))
-    return replace(table, columns=[replace(one, field=OTHER) if one.at in masked else one for one in table.columns])
+        interpreter.add_question(
+            Question(choice=choice, reason="masked_column", facts={"column": letters(column_index)})
+        )
+    return replace(
+        table, columns=[replace(column, field=OTHER) if column.at in masked else column for column in table.columns]
+    )
 
 
 def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
@@ -129,7 +142,10 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
 
 
 def _repeated(lines: Sequence[OpinionLine]) -> set[str]:
-    """Two villages may say the same: sheets repeat each other only where one is called that of all, or a copy."""
+    """Return the names of the sheets that repeat other sheets.
+
+    Two villages may give the same opinions, so this applies only if a sheet is named as a summary or a copy.
+    """
     if not any(OF_ALL.search(name) or name.endswith("(2)") for name in {line.at.sheet or "" for line in lines}):
         return set()
     return repeated_sheets((line.at, (canonical(line.text), line.received)) for line in lines)

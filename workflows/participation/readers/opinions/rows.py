@@ -1,4 +1,7 @@
-"""The rows of one list of opinions: which are opinions, and what titles, groups and merged cells say for them."""
+"""Reads the opinions from the rows of one table.
+
+Titles, group headings and merged cells supply the values that a row lacks.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +58,7 @@ _TOPIC: Final = re.compile(
     r"(?:(ประเด็น(?:การพัฒนา)?\s*ที่\s*\d.*?|^ด้าน.+?)|(?:เรื่อง|หัวข้อ|ประเด็น)\s*:\s*(.+?))(?: (?:เมื่อ)?วัน\S*ที่.*| ณ .*)?$"
 )
 _DAY: Final = re.compile(r"(?<![\d/-])\d{1,2}(?:[/.-]\d{1,2}[/.-]| ?[ก-๎.]{3,10} ?(?:พ\.ศ\. ?)?)\d{2}(?:\d{2})?")
+# A title that matches gives a period or a printing date, not the date of the opinions.
 _NO_DAY: Final = re.compile(r"ณ วันที่|ระหว่าง|ตั้งแต่|ถึง|พิมพ์|ออกรายงาน|(?<![\d-])\d{1,2} ?[-–] ?\d{1,2} ")
 _YEARS: Final = range(1997, 2200)
 _QUOTED: Final = 80
@@ -62,32 +66,32 @@ _QUOTED: Final = 80
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OpinionLine:
-    """One opinion; the text is as typed, and empty where the row has none."""
+    """One opinion in a file. `text` is as it was typed, and is empty if the row has none."""
 
     at: Place
     text: str
     nameless: str
-    """The text without the names that the list has in a column."""
+    """The text with the names from the list's name columns masked."""
     received: ToldDate | None = None
     sector: str | None = None
     about: str = ""
     way: str | None = None
     mark: str = ""
-    """By which an exported opinion is known in its register."""
+    """The reference that identifies an exported opinion in its register."""
     digest: str = ""
     """The digest of the original text, if the sheet was masked and the text contained a name."""
 
 
 def _personal_kind(text: str) -> str | None:
-    """Return what a text seems to tell of a person."""
+    """Return the kind of personal data that a text seems to contain, if any."""
     if number := find_number(text):
         return number[0]
     return NAME if names_somebody(text) else CONTACT if find_addresses(text) else None
 
 
 def is_label(row: Row) -> bool:
-    """Tell whether a row is a total, a note or a group heading, which can begin in the column of names."""
-    texts = [text for at in range(len(row.values)) if (text := _cell(row, at))]
+    """Return whether a row is a total, a note or a group heading, which can begin in the column of names."""
+    texts = [text for column in range(len(row.values)) if (text := _cell(row, column))]
     if len(texts) != 1:
         return bool(texts) and _is_total(texts)
     is_heading = any(_told_by(_COUNTED.sub("", tidy(texts[0])).strip()))
@@ -96,7 +100,10 @@ def is_label(row: Row) -> bool:
 
 
 def sender_in(table: Table, row: Row) -> str:
-    """Return what the columns of names say in a row, hidden ones too; first and last name may have one each."""
+    """Return the sender's name from a row's name columns, including hidden ones.
+
+    The first and the last name may be in separate columns.
+    """
     cells = [_cell(row, column.at) for column in table.columns if column.field == NAME]
     if not any(cells) or is_label(row):
         return ""
@@ -104,24 +111,24 @@ def sender_in(table: Table, row: Row) -> str:
 
 
 class OpinionReader:
-    """Reads one table; `findings` is whole once all its lines were taken."""
+    """A reader for one table. `findings` is complete after `lines` has been called."""
 
     def __init__(self, table: Table, names: Names, tally: RowTally) -> None:
         dates = table.of_field(RECEIVED)[:1]
         table = with_restored_dates(table, dates, tally.interpreter, Pattern.CLUSTERED)
         self._table, self._names, self._tally = table, names, tally
         self._texts, self._ratings = table.of_field(TEXT), table.of_field(RATING)
-        self._columns = {field: found[0] for field in (*_BESIDE, MARK, NUMBER) if (found := table.of_field(field))}
+        self._columns = {field: indexes[0] for field in (*_BESIDE, MARK, NUMBER) if (indexes := table.of_field(field))}
         self._ticks: dict[str, dict[int, str]] = {}
         for column in table.columns:
             if column.field in TICKED and not column.is_hidden:
                 self._ticks.setdefault(TICKED[column.field], {})[column.at] = column.heading
         self._merged, self._across = filled_down(table.sheet), across(table.sheet)
         month_first = month_first_columns(table, dates, tally.interpreter, Pattern.CLUSTERED)
-        heading = next((one.heading for one in table.columns if one.at in dates), "")
+        heading = next((column.heading for column in table.columns if column.at in dates), "")
         self._day = cache(lambda text: _received(with_zone_of(heading, text), month_first=bool(month_first)))
         self._sector, self._way, self._about = cache(SECTORS.meant), cache(WAYS.meant), cache(names.struck)
-        parts = {one.at: part[0] for one in table.columns if (part := PART.search(one.heading))}
+        parts = {column.at: part[0] for column in table.columns if (part := PART.search(column.heading))}
         self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
         stated = dict(_of_titles(table))
         self._for_all = {
@@ -137,28 +144,28 @@ class OpinionReader:
     def lines(self) -> list[OpinionLine]:
         """Return the opinions from top to bottom."""
         lines: list[OpinionLine] = []
-        sheet, rated = self._table.sheet, []
+        sheet, rating_only_rows = self._table.sheet, []
         first, next_number = None, 0  # the first row of the last opinion, and the row that may continue it
         for row in self._table.rows:
-            at = Place(sheet.name, row.number)
-            visible = (one for one in range(len(row.values)) if one not in sheet.hidden_columns)
-            cells = {one: text for one in visible if (text := _cell(row, one))}
-            if self._tally.assign(row, self._role(at, row, cells)) is not RowRole.DATA:
+            place = Place(sheet.name, row.number)
+            visible = (column for column in range(len(row.values)) if column not in sheet.hidden_columns)
+            cells = {column: text for column in visible if (text := _cell(row, column))}
+            if self._tally.assign(row, self._role(place, row, cells)) is not RowRole.DATA:
                 continue
             if first and row.number == next_number and self._is_rest(row, cells, first):
                 lines[-1] = self._joined(lines[-1], row)
-                self.findings.append(Finding(code=Code.JOINED, at=at, other=lines[-1].at, field=TEXT))
-            elif found := list(self._read(at, row)):
-                lines += found
+                self.findings.append(Finding(code=Code.JOINED, at=place, other=lines[-1].at, field=TEXT))
+            elif opinions := list(self._read(place, row)):
+                lines += opinions
                 first = row
-                self._tally.count(row, len(found))
+                self._tally.count(row, len(opinions))
             else:
                 first = None
-                rated.append(row.number)
+                rating_only_rows.append(row.number)
                 self._tally.reject(row)
             self._is_signed, next_number = False, row.number + 1
-        if rated:
-            numbers = listed([str(number) for number in rated])
+        if rating_only_rows:
+            numbers = listed([str(number) for number in rating_only_rows])
             self.findings.append(Finding(code=Code.RATINGS_ONLY, sheet=sheet.name, text=numbers))
         for line in lines:
             has_name = line.nameless != line.text or (NO_NAME in line.text and not line.mark)
@@ -166,13 +173,13 @@ class OpinionReader:
                 self.findings.append(Finding(code=Code.PERSONAL_DATA, at=line.at, field=TEXT, kind=kind))
         return lines
 
-    def _role(self, at: Place, row: Row, cells: Mapping[int, str]) -> RowRole:
+    def _role(self, place: Place, row: Row, cells: Mapping[int, str]) -> RowRole:
         texts, chosen = list(cells.values()), self._tally.chosen_role(row)
         if chosen is not None:
             if chosen is RowRole.HEADING:
-                self._heading_role(at, cells)
+                self._heading_role(place, cells)
             return chosen
-        has_text = any(one in cells or (row.number, one) in self._merged for one in self._texts)
+        has_text = any(column in cells or (row.number, column) in self._merged for column in self._texts)
         if not texts or (not has_text and len(texts) == 1 and texts[0].isdecimal()):
             return RowRole.NOTE
         if _is_total(texts):
@@ -182,25 +189,31 @@ class OpinionReader:
         self._is_signed = is_signature(texts, is_signed=self._is_signed)
         if self._is_signed or is_note(texts):
             return RowRole.NOTE
-        return RowRole.DATA if self._is_rated(row) else self._heading_role(at, cells)
+        return RowRole.DATA if self._is_rated(row) else self._heading_role(place, cells)
 
     def _is_rated(self, row: Row) -> bool:
-        return any(_cell(row, at) for at in (*self._ratings, *self._ticks.get(RATING, ())))
+        return any(_cell(row, column) for column in (*self._ratings, *self._ticks.get(RATING, ())))
 
     def _is_rest(self, row: Row, cells: Mapping[int, str], first: Row) -> bool:
-        """Tell whether a row without a number continues the numbered opinion that begins in the row `first`."""
+        """Return whether a row without a number continues the numbered opinion that begins in the row `first`."""
         if not self._of(first, NUMBER) or self._of(row, NUMBER):
             return False
         if cells.keys().isdisjoint(self._texts):
-            is_rest = any((row.number, at) in self._merged for at in self._texts) and not self._continues(row)
+            is_continuation = any(
+                (row.number, column) in self._merged for column in self._texts
+            ) and not self._continues(row)
         else:
-            once = [self._columns[field] for field in (RECEIVED, SECTOR, WAY) if self._of(first, field)]
-            lacks_them = bool(once) and cells.keys().isdisjoint(once) and not PART.match(self._of(row, ABOUT))
-            is_rest = self._continues(row) and (cells.keys() <= set(self._texts) or lacks_them)
-        return is_rest and self._tally.may_join(row, self._columns[NUMBER])
+            metadata_columns = [self._columns[field] for field in (RECEIVED, SECTOR, WAY) if self._of(first, field)]
+            lacks_metadata = (
+                bool(metadata_columns)
+                and cells.keys().isdisjoint(metadata_columns)
+                and not PART.match(self._of(row, ABOUT))
+            )
+            is_continuation = self._continues(row) and (cells.keys() <= set(self._texts) or lacks_metadata)
+        return is_continuation and self._tally.may_join(row, self._columns[NUMBER])
 
     def _joined(self, line: OpinionLine, row: Row) -> OpinionLine:
-        rest = [text for at in self._texts if (text := _cell(row, at))]
+        rest = [text for column in self._texts if (text := _cell(row, column))]
         about = self._about(self._of(row, ABOUT))
         return replace(
             line,
@@ -213,134 +226,170 @@ class OpinionReader:
         return _cell(row, self._columns[field]) if field in self._columns else ""
 
     def _continues(self, row: Row) -> bool:
-        """Beside merged cells a lone text is a further opinion of the same sender."""
-        return not any((row.number, at) in self._merged for at in self._columns.values())
+        """Return whether none of a row's metadata cells is merged with the row above.
+
+        Next to merged cells, a lone text is another opinion of the same sender, not a continuation.
+        """
+        return not any((row.number, column) in self._merged for column in self._columns.values())
 
     def _stands_apart(self, row: Row, text: str, *, is_signed: bool) -> bool:
-        """Tell whether a lone text in the column of opinions is none."""
+        """Return whether a lone text in the opinion column is a heading, note or signature."""
         spans = self._across.get(row.number, ())
-        is_across = any(first <= at <= last for first, last in spans for at in self._columns.values())
+        is_across = any(first <= column <= last for first, last in spans for column in self._columns.values())
         is_other = is_note([text]) or is_signature([text], is_signed=is_signed) or PART.match(text)
         return is_across or bool(self._columns and self._continues(row) and (is_other or SECTORS.named(text)))
 
-    def _heading_role(self, at: Place, cells: Mapping[int, str]) -> RowRole:
-        """Take a lone text as what holds for the rows below it."""
-        words = [text for text in cells.values() if not text.rstrip(".").isdecimal()]
-        own = (*self._table.of_field(NAME), *self._table.of_field(CONTACT), self._columns.get(MARK))
-        if len(words) != 1:
+    def _heading_role(self, place: Place, cells: Mapping[int, str]) -> RowRole:
+        """Classify a row that may be a group heading. A heading's values become the defaults for the rows below."""
+        texts = [text for text in cells.values() if not text.rstrip(".").isdecimal()]
+        sender_columns = (*self._table.of_field(NAME), *self._table.of_field(CONTACT), self._columns.get(MARK))
+        if len(texts) != 1:
             return RowRole.DATA
-        said = _COUNTED.sub("", tidy(words[0])).strip()
-        told = dict(_told_by(said))
-        is_beside = any(self._columns.get(field) in cells for field in told) and len(cells) > 1
-        if is_beside or (not told and (find_number(said) or any(one in cells for one in own))):
+        heading = _COUNTED.sub("", tidy(texts[0])).strip()
+        heading_fields = dict(_told_by(heading))
+        is_in_field_column = any(self._columns.get(field) in cells for field in heading_fields) and len(cells) > 1
+        if is_in_field_column or (
+            not heading_fields and (find_number(heading) or any(column in cells for column in sender_columns))
+        ):
             return RowRole.DATA
-        quoted = shortened(self._about(said), _QUOTED)
-        if not told and ABOUT in self._columns:
-            self.findings.append(Finding(code=Code.ROW_UNUSED, at=at, text=quoted))
+        quoted = shortened(self._about(heading), _QUOTED)
+        if not heading_fields and ABOUT in self._columns:
+            self.findings.append(Finding(code=Code.ROW_UNUSED, at=place, text=quoted))
             return RowRole.REJECTED
-        if not told:
-            told = {ABOUT: said}
-            self.findings.append(Finding(code=Code.HEADING_GUESSED, at=at, text=quoted))
-        self._for_all |= told
+        if not heading_fields:
+            heading_fields = {ABOUT: heading}
+            self.findings.append(Finding(code=Code.HEADING_GUESSED, at=place, text=quoted))
+        self._for_all |= heading_fields
         return RowRole.HEADING
 
-    def _value(self, row: Row, at: int | None) -> str:
-        if at is None:
+    def _value(self, row: Row, column: int | None) -> str:
+        """Return a cell's text with merged cells and ditto marks resolved, or "" if it holds no answer."""
+        if column is None:
             return ""
-        text = _cell(row, at) or shown(self._merged.get((row.number, at))).strip()
-        text = shown(self._dittos.resolve(at, text, words=at not in self._texts))
+        text = _cell(row, column) or shown(self._merged.get((row.number, column))).strip()
+        text = shown(self._dittos.resolve(column, text, words=column not in self._texts))
         return "" if _NOTHING.fullmatch(text) or text in ERRORS or is_ditto(text, words=False) else unescape(text)
 
     def _answers(self, row: Row, field: str) -> list[str]:
-        """Return all answers of a row for a field that takes one."""
+        """Return all the answers that a row gives for a field that should have only one."""
         if field in self._ticks:
             options = self._ticks[field]
-            if found := ticked({heading: self._value(row, at) for at, heading in options.items()}):
-                return found
+            if ticked_options := ticked({heading: self._value(row, column) for column, heading in options.items()}):
+                return ticked_options
         text = self._value(row, self._columns.get(field)) or self._for_all.get(field, "")
         if boxes := boxes_in(text):
             return ticked(boxes) or [""]
         parts = re.split(r"\s*[,;/\n]\s*", text)
-        words = {SECTOR: SECTORS, WAY: WAYS}.get(field)
-        return parts if words and parts[1:] and len(set(filter(None, map(words.named, parts)))) > 1 else [text]
+        vocabulary = {SECTOR: SECTORS, WAY: WAYS}.get(field)
+        return (
+            parts if vocabulary and parts[1:] and len(set(filter(None, map(vocabulary.named, parts)))) > 1 else [text]
+        )
 
-    def _read(self, at: Place, row: Row) -> Iterator[OpinionLine]:
-        """Yield the opinions of a row: none if it answers only closed questions."""
+    def _read(self, place: Place, row: Row) -> Iterator[OpinionLine]:
+        """Yield the opinions of a row. A row that answers only closed questions has none."""
         answers = {field: self._answers(row, field) for field in (*_BESIDE, RATING)}
-        said = {field: "" if found[1:] else found[0] for field, found in answers.items()}
+        single_answers = {
+            field: "" if field_answers[1:] else field_answers[0] for field, field_answers in answers.items()
+        }
         written = {column: text for column in self._texts if (text := self._value(row, column))}
         comments = {column: text for column, text in written.items() if not is_no_comment(text)}
-        ratings = {one: heading for one, heading in self._partly_closed.items() if is_rating(comments.get(one, ""))}
+        ratings = {
+            column: heading for column, heading in self._partly_closed.items() if is_rating(comments.get(column, ""))
+        }
         if (ratings or self._is_rated(row)) and len(comments) == len(ratings) and not self._of(row, MARK):
             return
         comments |= {column: f"{heading}: {comments[column]}" for column, heading in ratings.items()}
-        self.findings += [several_answers(at, field, found) for field, found in answers.items() if found[1:]]
-        received, sector, way = self._day(said[RECEIVED]), self._sector(said[SECTOR]), self._way(said[WAY])
-        for field, found in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):
-            if said[field] and found is None:
-                quoted = shortened(self._about(said[field]), _QUOTED)
-                self.findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=quoted))
+        self.findings += [
+            several_answers(place, field, field_answers)
+            for field, field_answers in answers.items()
+            if field_answers[1:]
+        ]
+        received, sector, way = (
+            self._day(single_answers[RECEIVED]),
+            self._sector(single_answers[SECTOR]),
+            self._way(single_answers[WAY]),
+        )
+        for field, parsed in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):
+            if single_answers[field] and parsed is None:
+                quoted = shortened(self._about(single_answers[field]), _QUOTED)
+                self.findings.append(Finding(code=Code.UNREADABLE, at=place, field=field, text=quoted))
         texts: dict[str, list[str]] = {}
         for column, text in (comments or written).items():
-            texts.setdefault(self._parts.get(column, said[ABOUT]), []).append(text)
-        lacks = {TEXT: not texts, SECTOR: SECTOR not in self._for_all and not any(answers[SECTOR])}
-        self.findings += [Finding(code=Code.MISSING, at=at, field=field) for field in lacks if lacks[field]]
-        for about, parts in (texts or {said[ABOUT]: []}).items():
+            texts.setdefault(self._parts.get(column, single_answers[ABOUT]), []).append(text)
+        is_missing = {TEXT: not texts, SECTOR: SECTOR not in self._for_all and not any(answers[SECTOR])}
+        self.findings += [
+            Finding(code=Code.MISSING, at=place, field=field) for field in is_missing if is_missing[field]
+        ]
+        for about, parts in (texts or {single_answers[ABOUT]: []}).items():
             text = "\n".join(parts)
             yield OpinionLine(
-                at=at, text=text, nameless=self._names.struck(text, sender_in(self._table, row)), received=received,
-                sector=sector, about=self._about(about), way=way, mark=self._of(row, MARK),
-            )  # fmt: skip
+                at=place,
+                text=text,
+                nameless=self._names.struck(text, sender_in(self._table, row)),
+                received=received,
+                sector=sector,
+                about=self._about(about),
+                way=way,
+                mark=self._of(row, MARK),
+            )
 
     def _of_columns(self) -> Iterator[Finding]:
-        ticks = (at for field, columns in self._ticks.items() if field != RATING for at in columns)
+        ticks = (index for field, columns in self._ticks.items() if field != RATING for index in columns)
         table, used = self._table, {*self._texts, *ticks, *self._columns.values()}
-        left, findings = columns_left_out(table, used)
-        told = {one.column for one in findings if one.code is Code.PERSONAL_DATA}
+        omitted, findings = columns_left_out(table, used)
+        reported = {finding.column for finding in findings if finding.code is Code.PERSONAL_DATA}
         for column in table.columns:
-            found = Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet.name, column=letters(column.at))
-            if column.at in used or found.column in told or not any(_cell(row, column.at) for row in table.rows):
+            unused_finding = Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet.name, column=letters(column.at))
+            if (
+                column.at in used
+                or unused_finding.column in reported
+                or not any(_cell(row, column.at) for row in table.rows)
+            ):
                 continue
             if column.field in {NAME, CONTACT}:
-                yield replace(found, code=Code.PERSONAL_DATA, kind=column.field)
-            elif column.at not in left and MARK not in self._columns:
-                yield replace(found, text=column.heading)
+                yield replace(unused_finding, code=Code.PERSONAL_DATA, kind=column.field)
+            elif column.at not in omitted and MARK not in self._columns:
+                yield replace(unused_finding, text=column.heading)
         yield from findings
 
 
-def _cell(row: Row, at: int) -> str:
-    return shown(row.values[at]).replace("\0", "").strip() if at < len(row.values) else ""
+def _cell(row: Row, column: int) -> str:
+    return shown(row.values[column]).replace("\0", "").strip() if column < len(row.values) else ""
 
 
 def _is_total(texts: Sequence[str]) -> bool:
-    """An opinion may begin with รวม, too; a total ends with its count."""
+    """Return whether a row is a total. An opinion may also begin with รวม, but a total ends with a count."""
     if TOTAL.fullmatch(texts[0]) is None:
         return False
     first, *rest = map(canonical, texts)
     if rest:
         return all(
-            re.fullmatch(r"[\d,.%]+", one) or _COUNTED.fullmatch(one) or _COUNTED.fullmatch(f"1{one}") for one in rest
+            re.fullmatch(r"[\d,.%]+", text) or _COUNTED.fullmatch(text) or _COUNTED.fullmatch(f"1{text}")
+            for text in rest
         )
     return first in {"รวม", "รวมทั้งสิ้น", "รวมทั้งหมด"} or _COUNTED.search(first) is not None
 
 
 def _received(text: str, *, month_first: bool) -> ToldDate | None:
-    told = read_cell(re.sub(r"\s+เวลา(?!.*(?:GMT|UTC)).*", "", text[:_QUOTED]), month_first=month_first)
-    return told if told is not None and told.first.year in _YEARS else None
+    date = read_cell(re.sub(r"\s+เวลา(?!.*(?:GMT|UTC)).*", "", text[:_QUOTED]), month_first=month_first)
+    return date if date is not None and date.first.year in _YEARS else None
 
 
 def _of_titles(table: Table) -> Iterator[tuple[str, Title]]:
-    """Yield what the name of a sheet and the titles say of all rows; “of the people” is said of any list."""
+    """Yield the field values that the sheet's name and the titles give for all rows.
+
+    “Opinions of the people” can head any list, so it does not give a sector.
+    """
     for title, source in reversed(titles_of(table)):
-        for field, said in _told_by(title):
-            if field != SECTOR or not re.search("เห็น(?:ของ|จาก)?ประชาชน", said):
-                yield field, Title(said, source)
+        for field, text in _told_by(title):
+            if field != SECTOR or not re.search("เห็น(?:ของ|จาก)?ประชาชน", text):
+                yield field, Title(text, source)
         if topic := _TOPIC.search(title):
             yield ABOUT, Title(topic[1] or topic[2], source)
 
 
 def _told_by(text: str) -> Iterator[tuple[str, str]]:
-    """Yield the fields that a title or the heading of a group fills, each with a text as its cell would have it."""
+    """Yield each field that a title or group heading gives, with the text that a cell of that field would have."""
     if PART.match(text) or _LABELLED.match(text) or text.startswith(("ตัวชี้วัด", "โครงการ")):
         yield ABOUT, _LABELLED.sub("", text)
         return
@@ -348,6 +397,6 @@ def _told_by(text: str) -> Iterator[tuple[str, str]]:
         yield SECTOR, sector
     if WAYS.named(text) or len(WAYS.within(text)) == 1:
         yield WAY, text
-    days = [one for one in _DAY.findall(canonical(text)) or [text] if read_date(one)]
+    days = [candidate for candidate in _DAY.findall(canonical(text)) or [text] if read_date(candidate)]
     if len(days) == 1 and not _NO_DAY.search(canonical(text)):
         yield RECEIVED, days[0]

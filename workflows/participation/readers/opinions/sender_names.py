@@ -1,4 +1,4 @@
-"""Where the people whom a list has in a column of names stand in its texts."""
+"""Finds and masks the names from a list's name columns in the texts of its opinions."""
 
 from __future__ import annotations
 
@@ -21,75 +21,85 @@ _TITLED: Final = (
 _ONESELF: Final = r"^|[^ก-๎a-z]|ชื่อ|ผม|ฉัน|ข้าพเจ้า|ติดต่อ|โดย|จาก"
 _NAMED: Final = re.compile(f"(?:{_ONESELF}){_TITLED}")
 _CALLED: Final = re.compile(rf"(?:(?:{ADDRESSED}){WORD_ENDS}\s*)+")
-_AFTER_TITLE: Final = re.compile(rf"(?:{ADDRESSED})(?<!แม่)(?<!พระ)\s*$")  # these two begin names of places
+_AFTER_TITLE: Final = re.compile(rf"(?:{ADDRESSED})(?<!แม่)(?<!พระ)\s*$")  # แม่ and พระ also begin place names
 _ALONE: Final = re.compile(f"(?:{_ONESELF})$")
 _WORD: Final = re.compile("[ก-๎a-z]{2,}")
 _ENDS: Final = re.compile(WORD_ENDS)
-_SHORTEST: Final = 4  # signs of a name that is known without the other: shorter ones are words, too
+_SHORTEST: Final = 4  # for a first or last name alone, because shorter names are also ordinary words
 _NEAR: Final = 40
 
 
 def is_full_name(text: str) -> bool:
-    """Tell whether a text is a title, a first and a last name, or the placeholder for one."""
+    """Return whether a text is a title with a first and a last name, or the placeholder for a name."""
     return text == NO_NAME or re.fullmatch(_TITLED, tidy(text)) is not None
 
 
 def names_somebody(text: str) -> bool:
-    """Tell whether such a name stands in a text."""
+    """Return whether a text contains a title with a first and a last name."""
     return _NAMED.search(tidy(text)) is not None
 
 
 def without_full_names(text: str) -> str:
-    """Return a text with a placeholder for each such name."""
+    """Replace each title with a first and a last name in a text by a placeholder."""
     return re.sub(_TITLED, NO_NAME, tidy(text)) if names_somebody(text) else text
 
 
 class Names:
-    """The people of a list, found by their first letters: one pattern of thousands of names would take minutes."""
+    """The names in a list, indexed by their first two letters.
+
+    A single regular expression with thousands of names would take minutes to run.
+    """
 
     def __init__(self, cells: Iterable[str]) -> None:
         self._families: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
-        for given, *family in (words for cell in set(cells) for words in _people(cell)):
-            self._families[given[:2]][given].update(family)
+        for first_name, *last_names in (name_parts for cell in set(cells) for name_parts in _people(cell)):
+            self._families[first_name[:2]][first_name].update(last_names)
 
-    def struck(self, text: str, own: str = "") -> str:
-        """Return a text with a mark for each whole name, first name after a title, and either name of its sender."""
+    def struck(self, text: str, sender: str = "") -> str:
+        """Mask each full name, each first name after a title, and the first or last name of the `sender`."""
         if not self._families:
             return text
-        plain, parts, done = mended(text), [], 0
-        small = re.sub("[A-Z]+", lambda found: found[0].lower(), plain)
-        for start, end in sorted([*self._places(small), *_own_places(small, own)]):
-            if start >= done:
-                parts += [plain[done:start], NO_NAME]
-            done = max(done, end)
-        return "".join([*parts, plain[done:]]) if parts else text
+        plain, parts, position = mended(text), [], 0
+        lowercase = re.sub("[A-Z]+", lambda match: match[0].lower(), plain)
+        for start, end in sorted([*self._places(lowercase), *_own_places(lowercase, sender)]):
+            if start >= position:
+                parts += [plain[position:start], NO_NAME]
+            position = max(position, end)
+        return "".join([*parts, plain[position:]]) if parts else text
 
     def _places(self, text: str) -> Iterator[tuple[int, int]]:
-        for at in (at for at in range(len(text)) if text[at : at + 2] in self._families):
-            for given, families in self._families[text[at : at + 2]].items():
-                if not text.startswith(given, at) or not _ENDS.match(text, end := at + len(given)):
+        for start in (start for start in range(len(text)) if text[start : start + 2] in self._families):
+            for first_name, last_names in self._families[text[start : start + 2]].items():
+                if not text.startswith(first_name, start) or not _ENDS.match(text, end := start + len(first_name)):
                     continue
-                then = len(text) - len(text[end:].removeprefix(" ณ ").lstrip())
-                yield from ((at, then + size) for size in range(_NEAR) if text[then : then + size] in families)
-                if len(given) >= _SHORTEST and _AFTER_TITLE.search(text, max(0, at - _NEAR), at):
-                    yield at, end
+                last_start = len(text) - len(text[end:].removeprefix(" ณ ").lstrip())
+                yield from (
+                    (start, last_start + size)
+                    for size in range(_NEAR)
+                    if text[last_start : last_start + size] in last_names
+                )
+                if len(first_name) >= _SHORTEST and _AFTER_TITLE.search(text, max(0, start - _NEAR), start):
+                    yield start, end
 
 
-def _own_places(text: str, own: str) -> Iterator[tuple[int, int]]:
-    for word in (word for words in _people(own) for word in words if word in text):
-        for found in re.finditer(word + WORD_ENDS, text):
-            before = text[: found.start()][-_NEAR:]
+def _own_places(text: str, sender: str) -> Iterator[tuple[int, int]]:
+    for word in (word for name_parts in _people(sender) for word in name_parts if word in text):
+        for match in re.finditer(word + WORD_ENDS, text):
+            before = text[: match.start()][-_NEAR:]
             if _AFTER_TITLE.search(before) or (len(word) >= _SHORTEST and _ALONE.search(before)):
-                yield found.span()
+                yield match.span()
 
 
 def _people(cell: str) -> Iterator[list[str]]:
-    """Yield first and last name of each person of a cell; คุณ and ลุง may be a title, or begin the name."""
+    """Yield the first and last name of each person in a cell.
+
+    คุณ and ลุง can be a title or the start of a name, so both readings are yielded.
+    """
     for written in (
         part for person in people_in(cell.replace(NO_NAME, "")) for part in re.split(r"[,;/]|\sและ", person)
     ):
         name = split_name(written)[1].partition("(")[0].lower()
-        called = _CALLED.match(name)
-        for one in (name, name[called.end() :] if called else ""):
-            if not NO_PERSON.match(one) and (words := _WORD.findall(one)[:2]):
-                yield words
+        title = _CALLED.match(name)
+        for reading in (name, name[title.end() :] if title else ""):
+            if not NO_PERSON.match(reading) and (name_parts := _WORD.findall(reading)[:2]):
+                yield name_parts

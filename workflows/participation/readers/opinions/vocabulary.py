@@ -1,4 +1,4 @@
-"""Sectors, and the ways by which opinions come, as lists call them."""
+"""Recognises the names that opinion lists use for sectors and channels."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ _LONGEST: Final = 150
 
 
 class Vocabulary:
-    """Codes, each with a pattern of its names and one of words that point to it; the first that fits tells."""
+    """A set of codes, each with one pattern for its names and one for its keywords. The first match decides."""
 
     def __init__(self, before: str, words: Mapping[str, tuple[str, str]]) -> None:
         self._names = {code: re.compile(f"(?:{before})*(?:{code}|{said[0]})") for code, said in words.items()}
         self._signs = {code: re.compile(said[1]) for code, said in words.items()}
 
     def named(self, text: str) -> str | None:
-        """Return the code of a text that is one of its names and nothing else."""
+        """Return a code if the whole text is one of its names."""
         plain = plain_heading(text).lstrip("0123456789") if len(text) <= _LONGEST else ""
         return next((code for code, names in self._names.items() if names.fullmatch(plain)), None)
 
     def meant(self, text: str) -> str | None:
-        """Return the code that a cell of their column means; what stands first in it counts most."""
+        """Return the code that best matches a cell's text. The first part of the text takes priority."""
         first = re.split("[(/,;]", text)[0]
         return self.named(text) or self.named(first) or next(iter(self.within(first) or self.within(text)), None)
 
     def within(self, text: str) -> list[str]:
-        """Return all codes to which words of a text point."""
+        """Return all codes whose keywords occur in a text."""
         plain = plain_heading(text[:_LONGEST])
-        return [code for code, signs in self._signs.items() if signs.search(plain)]
+        return [code for code, keywords in self._signs.items() if keywords.search(plain)]
 
 
 SECTORS: Final = Vocabulary(
