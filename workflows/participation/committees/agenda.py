@@ -95,7 +95,9 @@ def present_current(uow: UnitOfWork, meeting_id: int, item_id: int | None = None
     for agenda_item_id, pending_item in matters_of(uow, meeting).items():
         item = item_of(meeting, agenda_item_id)
         if item_id in {None, agenda_item_id} and item.shown != (version := version_of(uow, pending_item)):
-            item.shown, item.summary, item.revised = version, pending_item.summary, meeting.stage == Stage.CALLED
+            item.shown = version
+            item.summary = pending_item.summary
+            item.revised = meeting.stage == Stage.CALLED
 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:

@@ -84,9 +84,12 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
     is_moved = schedule.day != meeting.day
     if meeting.stage == Stage.CALLED and is_moved:
         checked(schedule.reason, "reason", required=True)
-        meeting.postponed_from, meeting.called_on, meeting.chair = meeting.day, day_of(uow.now), 0
+        meeting.postponed_from = meeting.day
+        meeting.called_on = day_of(uow.now)
+        meeting.chair = 0
         for member in meeting.members:
-            member.presence, member.representative = Presence.ABSENT, ""
+            member.presence = Presence.ABSENT
+            member.representative = ""
     _schedule(uow, meeting, schedule)
     if is_moved:
         refresh_holders(uow.session, meeting)
@@ -126,7 +129,8 @@ def _complete(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
     """Return the due dates of the notice and the minutes in ISO format, by step. Neither is in the past."""
-    days_off, today = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off, day_of(uow.now)
+    days_off = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off
+    today = day_of(uow.now)
     notice = days_off.last_working(max(meeting.day, today) - dt.timedelta(days=meeting.rules.notice_days))
     minutes = days_off.shift(max(meeting.day, today), _DAYS_FOR_MINUTES)
     return {CALL.step: max(notice, days_off.next_working(today)).isoformat(), HOLD.step: minutes.isoformat()}
@@ -155,7 +159,8 @@ def _numbers(session: Session, unit: str) -> set[str]:
 
 
 def _schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
-    meeting.day, meeting.starts = schedule.day, schedule.starts
+    meeting.day = schedule.day
+    meeting.starts = schedule.starts
     meeting.place = checked(schedule.place, "place", MAX_LINE, required=True)
     meeting.reason = checked(schedule.reason, "reason", MAX_LINE)
     check_notice(meeting, meeting.called_on or day_of(uow.now))

@@ -142,7 +142,9 @@ def committee_unit(process_id: str, positions: Sequence[str]) -> str:
 
     This function runs no query.
     """
-    for position in positions if process_id != COMMITTEE_MEETING else ():
+    if process_id == COMMITTEE_MEETING:
+        return ""
+    for position in positions:
         unit = split_group(position)[1]
         if position == secretary_of(unit) or (process_id in _PLANNERS_DECISIONS and position == planner_of(unit)):
             return unit
@@ -230,7 +232,9 @@ def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
         evaluations |= {Scope(unit, year, year): (task, False) for year in read.session.scalars(years)}
     for scope, (open_task, is_interim) in evaluations.items():
         period = f"ปีงบประมาณ พ.ศ. {scope.first}" if scope.is_year else f"แผน พ.ศ. {scope.first}–{scope.last}"
-        title = f"รายงานการประเมินผล{period}{' (ระหว่างดำเนินการ)' * is_interim}"
+        title = f"รายงานการประเมินผล{period}"
+        if is_interim:
+            title += " (ระหว่างดำเนินการ)"
         key = f"{'interim' if is_interim else 'evaluation'}:{scope.key}"
         is_ready = open_task is None or any(note.text for note in notes_of(read.session, scope))
         yield Matter(key, title, task=open_task, scope=scope, is_ready=is_ready)
@@ -247,7 +251,8 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     if proposal.leftover:
         yield f"ส่วนที่เป็นเงินเหลือจ่าย {format_thai_baht(proposal.leftover)}"
     if compensation := proposal.compensation:
-        yield f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} {format_thai_baht(compensation.amount)}"
+        amount = format_thai_baht(compensation.amount)
+        yield f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} {amount}"
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
     if opinion := decisions_of(session, change.id).get(Step.OPINION):
@@ -256,7 +261,12 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
 
 
 def _differences(project: Difference) -> Iterator[str]:
-    action = "เพิ่ม" if project.is_new else "แก้ไข" if project.after.active else "ยกเลิก"
+    if project.is_new:
+        action = "เพิ่ม"
+    elif project.after.active:
+        action = "แก้ไข"
+    else:
+        action = "ยกเลิก"
     yield f"{action}โครงการ: {project.before.brief.name or project.after.brief.name}"
     for key, pair in project.texts.items():
         if key in _FIELDS:

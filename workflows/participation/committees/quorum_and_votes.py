@@ -77,10 +77,12 @@ def count_quorum(rules: Rules, seats: Mapping[int, str], recused: Collection[int
 
 def check_votes(rules: Rules, quorum: Quorum, votes: Votes) -> None:
     """Require totals that add up to the voters and that carry the outcome."""
-    totals, is_tie = (votes.in_favour, votes.against, votes.abstained), votes.in_favour == votes.against
+    totals = (votes.in_favour, votes.against, votes.abstained)
+    is_tie = votes.in_favour == votes.against
     if min(totals) < 0 or sum(totals) != len(quorum.voters):
         raise VotesDiffer(field="in_favour")
     if not votes.in_favour:
         raise NobodyInFavour(field="in_favour")
-    if not (is_tie and rules.casting_vote if votes.casting else votes.in_favour > votes.against):
+    is_carried = (is_tie and rules.casting_vote) if votes.casting else votes.in_favour > votes.against
+    if not is_carried:
         raise NotCarried(field="in_favour")

@@ -57,21 +57,27 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     for member in meeting.members:
         name = checked(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
         if name or member.seat in attendance.present:
-            member.presence, member.representative = Presence.REPRESENTED if name else Presence.PRESENT, name
+            member.presence = Presence.REPRESENTED if name else Presence.PRESENT
+            member.representative = name
             attending.add(member.seat)
         elif member.seat in voted:
             member.presence = Presence.LEFT
         else:
-            member.presence, member.representative = Presence.ABSENT, ""
+            member.presence = Presence.ABSENT
+            member.representative = ""
     if attendance.chair not in attending:
         raise errors.NoChair(field="chair")
-    meeting.chair, meeting.guests = attendance.chair, checked(attendance.guests, "guests")
+    meeting.guests = checked(attendance.guests, "guests")
+    meeting.chair = attendance.chair
 
 
 def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, seen: str | None = None) -> None:
     """Save an item's notes. After its resolution, only the discussion and the dissent change."""
     meeting, item = _writable_item(uow, meeting_id, item_id, seen)
-    item.discussion, item.dissent = checked(notes.discussion, "discussion"), checked(notes.dissent, "dissent")
+    discussion = checked(notes.discussion, "discussion")
+    dissent = checked(notes.dissent, "dissent")
+    item.discussion = discussion
+    item.dissent = dissent
     if not item.outcome:
         _write_recusals(meeting, item, notes)
 
@@ -91,7 +97,8 @@ def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, v
         for member in meeting.members
     }
     corrected = replace(resolution, quorum=count_quorum(meeting.rules, seats, item.recused), votes=votes)
-    item.result, item.chair = dump_payload(corrected), item.chair or meeting.chair
+    item.result = dump_payload(corrected)
+    item.chair = item.chair or meeting.chair
     try:
         _check_procedure(meeting, item, votes)
     except (errors.NoQuorum, errors.NotCarried) as error:
@@ -109,7 +116,8 @@ def _vote_record(item: Item) -> str:
 def _write_recusals(meeting: Meeting, item: Item, notes: Notes) -> None:
     if not {*notes.recused, notes.chair or 1} <= {member.seat for member in meeting.members}:
         raise errors.InvalidEntry(field="recused")
-    item.recusals, item.chair = " ".join(map(str, sorted(set(notes.recused)))), notes.chair
+    item.recusals = " ".join(map(str, sorted(set(notes.recused))))
+    item.chair = notes.chair
 
 
 def supplied_answers(meeting: Meeting) -> dict[str, object]:
@@ -137,7 +145,9 @@ def resolve(
     comment, observations = (checked(text(answers, key), key) for key in ("comment", "observations"))
     wording = "\n".join(filter(None, (label, comment, observations)))
     resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
-    item.outcome, item.result, item.chair = outcome, dump_payload(resolution), item.chair or meeting.chair
+    item.outcome = outcome
+    item.result = dump_payload(resolution)
+    item.chair = item.chair or meeting.chair
     if task and pending_item.fields:
         ensure_shown(uow.session, task, read_shown(item.shown), capacity=uow.actor.capacity)
         ensure_arrival_intact(uow.session, task, outcome)

@@ -70,7 +70,9 @@ def save_committee(
     `seen` is the committee's `mark` when the user loaded the page.
     """
     access_of(uow).require_write(unit)
-    if not MIN_SEATS <= len(seats) <= MAX_SEATS or any(not one[0] or len("".join(one)) > MAX_LINE for one in seats):
+    if not MIN_SEATS <= len(seats) <= MAX_SEATS:
+        raise InvalidSeats(field="seats")
+    if any(not title or len(title + holder) > MAX_LINE for title, holder in seats):
         raise InvalidSeats(field="seats")
     if not 0 <= rules.notice_days <= MAX_NOTICE_DAYS:
         raise InvalidEntry(field="notice_days")
@@ -102,7 +104,9 @@ def refresh_holders(session: Session, meeting: Meeting) -> None:
 
 def copy_seats(session: Session, committee: Committee, meeting: Meeting) -> None:
     """Give a meeting the current seats and rules. A seat that remains keeps its attendance and recusals."""
-    old_members, members, new_seat_numbers = list(meeting.members), [], {}
+    old_members = list(meeting.members)
+    members = []
+    new_seat_numbers = {}
     seats = held_seats(session, committee, meeting.day)
     labels = {(seat.title, seat.holder) for seat in seats}
     for number, seat in enumerate(seats, 1):
@@ -118,17 +122,13 @@ def copy_seats(session: Session, committee: Committee, meeting: Meeting) -> None
             None,
         ):
             old_members.remove(old_member)
-            member.presence, member.representative, new_seat_numbers[old_member.seat] = (
-                old_member.presence,
-                old_member.representative,
-                number,
-            )
+            member.presence = old_member.presence
+            member.representative = old_member.representative
+            new_seat_numbers[old_member.seat] = number
         members.append(member)
-    meeting.settings, meeting.members, meeting.chair = (
-        committee.settings,
-        members,
-        new_seat_numbers.get(meeting.chair, 0),
-    )
+    meeting.settings = committee.settings
+    meeting.members = members
+    meeting.chair = new_seat_numbers.get(meeting.chair, 0)
     for item in meeting.items:
         item.recusals = " ".join(
             str(new_seat_numbers[old_number]) for old_number in item.recused if old_number in new_seat_numbers

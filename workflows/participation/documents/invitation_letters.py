@@ -44,7 +44,9 @@ class Original:
 
     def print_for(self, recipients: Sequence[Recipient], *, online: bool) -> bytes:
         """Return one PDF with all copies, or raise `NotPrinted`. Without `online`, the code only checks people in."""
-        blocks, note, to_label = letter_blocks(self.letter), marked(_ONLINE * online + _AT_THE_DOOR), marked(_TO)
+        blocks = letter_blocks(self.letter)
+        note = marked(_ONLINE + _AT_THE_DOOR if online else _AT_THE_DOOR)
+        to_label = marked(_TO)
         copies = []
         for recipient, address in recipients:
             name = marked(recipient, places=True)
@@ -66,13 +68,15 @@ class Original:
 
 def original_of(read: UnitOfWork, round_: Round, site: str) -> Original:
     """Return the signed invitation. If it was signed by hand, return a sheet to enclose with that letter."""
-    document, consultation = round_.document, round_.consultation
+    document = round_.document
+    consultation = round_.consultation
     task = invitation_signed_in(read, document, consultation.round)
     for occasion in letters_of_task(read, document, task) if task else ():
         if occasion.kind is LetterKind.INVITATION:
             order = order_of(read, occasion, site=site)
             return Original(*in_first_of(order.styles, partial(letter_of, order.facts)))
-    title, time = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ", invitation_of(read, consultation).time
+    title = "เอกสารแนบหนังสือเชิญประชุมปรึกษาหารือ"
+    time = invitation_of(read, consultation).time
     when = when_words(consultation.meeting_date, time) if time else weekday_words(consultation.meeting_date)
     heading = f"{title}\nร่าง{document.title}\n{when}\nณ {consultation.place}"
     imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=NOTHING)

@@ -72,9 +72,12 @@ def status_lines(row: Row, status: EffectStatus) -> list[str]:
 
 def sheet_of(session: Session, round_: Round, edition: int | None = None) -> Sheet:
     """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
-    rows, consultation = rows_of(session, round_, edition=edition), round_.consultation
+    rows = rows_of(session, round_, edition=edition)
+    consultation = round_.consultation
     status = next((effect_status for row in rows for _proof, effect_status in row.effects if effect_status), None)
-    columns = list(_COLUMNS)[: None if status else -1]
+    columns = list(_COLUMNS)
+    if not status:
+        columns.pop()
     cells = [_cells(number, row)[: len(columns)] for number, row in enumerate(rows, 1)]
     headings = [Cell(worded_for(rows[0], column, status) if rows else column) for column in columns]
     name = f"การรับฟังความคิดเห็นครั้งที่ {consultation.round}"

@@ -94,7 +94,8 @@ def mark_many(
 def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> None:
     """Record somebody without an invitation. The same name counts once."""
     begin_staff_work(uow, round_)
-    name, sector = uninvited_name(uow.session, round_, name), checked_choice(sector, ("", *Sector), "sector")
+    name = uninvited_name(uow.session, round_, name)
+    sector = checked_choice(sector, ("", *Sector), "sector")
     if name_key(name) not in {name_key(walk_in.name) for walk_in in walk_ins(uow.session, round_.id)}:
         uow.session.add(WalkIn(consultation_id=round_.id, name=name, sector=sector, arrived_at=uow.now))
         uow.session.flush()
@@ -134,5 +135,6 @@ def _record(invitee: Invitee, presence: str, arrived_at: dt.datetime | None = No
         participation.presence = participation.arrived_at = None
         return CheckIn(Result.UNDONE, invitee)
     result = Result.REPEATED if participation.presence == presence else Result.ARRIVED
-    participation.presence, participation.arrived_at = presence, participation.arrived_at or arrived_at
+    participation.presence = presence
+    participation.arrived_at = participation.arrived_at or arrived_at
     return CheckIn(result, invitee)

@@ -26,7 +26,8 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
         round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)
         invitee = get_invitee(session, round_.id, contact.invitation_id)
         if invitee.link.is_valid(now) and is_open(session, round_):
-            contact.send_at, contact.attempts = until, contact.attempts + 1
+            contact.send_at = until
+            contact.attempts += 1
             return invitee
         contact.send_at = None
         session.flush()

@@ -43,9 +43,10 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     day = round_.consultation.meeting_date
     is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
     emails: dict[str, str] = {}
-    for name, addresses in invitation_addresses(session, round_.document.unit, now) if is_ahead else ():
-        key = name_key(name)
-        emails[key] = "" if key in emails else addresses  # a namesake must not receive the link
+    if is_ahead:
+        for name, addresses in invitation_addresses(session, round_.document.unit, now):
+            key = name_key(name)
+            emails[key] = "" if key in emails else addresses  # a namesake must not receive the link
     for invitation, link in zip(invitations, new_links, strict=True):
         session.add(Participation(invitation_id=invitation.id, link_id=link.id))
         if email := ", ".join(find_addresses(emails.get(name_key(invitation.name), "").replace(",", ", "))):
@@ -57,7 +58,8 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival."""
     begin_staff_work(uow, round_)
     session = uow.session
-    name, sector = uninvited_name(session, round_, name), checked_choice(sector, Sector, "sector")
+    name = uninvited_name(session, round_, name)
+    sector = checked_choice(sector, Sector, "sector")
     invitation = Invitation(consultation_id=round_.id, name=name, sector=sector, invited_at=uow.now)
     session.add(invitation)
     session.flush()
@@ -65,7 +67,8 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     for walk_in in walk_ins(session, round_.id):
         if name_key(walk_in.name) == name_key(name):
             participation = session.get_one(Participation, invitation.id)
-            participation.presence, participation.arrived_at = Presence.ATTENDED, walk_in.arrived_at
+            participation.presence = Presence.ATTENDED
+            participation.arrived_at = walk_in.arrived_at
             session.delete(walk_in)
     return invitation.id
 
@@ -80,7 +83,10 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     if not invitee.link.is_valid(uow.now):
         reissue_link(uow, round_, invitation_id)
     contact = contact_of(uow.session, invitee)
-    contact.email, contact.attempts, contact.send_at, contact.sent_at = ", ".join(addresses), 0, uow.now, None
+    contact.email = ", ".join(addresses)
+    contact.attempts = 0
+    contact.send_at = uow.now
+    contact.sent_at = None
 
 
 def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
@@ -96,7 +102,9 @@ def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
     links.reissue(invitee.link)
     invitee.link.expires_at = _expiry(round_, uow.now)
     if contact := invitee.contact:
-        contact.attempts, contact.send_at, contact.sent_at = 0, None, None
+        contact.attempts = 0
+        contact.send_at = None
+        contact.sent_at = None
 
 
 def _expiry(round_: Round, now: dt.datetime) -> dt.datetime:

@@ -17,7 +17,8 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import arabic
 from workflows.participation.invitations.models import PersonalLink
 
-_ID_DIGITS, _MAC_DIGITS = 8, 24
+_ID_DIGITS = 8
+_MAC_DIGITS = 24
 _LENGTH: Final = _ID_DIGITS + _MAC_DIGITS
 _CODE: Final = re.compile(f"[0-9]{{{_LENGTH}}}")
 _THAI_LAYOUTS: Final = (  # What the digit keys type in the Kedmanee layout, without and with Caps Lock.
@@ -58,4 +59,5 @@ def revoke(link: PersonalLink, now: dt.datetime) -> None:
 
 def reissue(link: PersonalLink) -> None:
     """Give a link a new code, which makes the previous one useless."""
-    link.salt, link.revoked_at = secrets.token_hex(16), None
+    link.salt = secrets.token_hex(16)
+    link.revoked_at = None

@@ -88,7 +88,8 @@ def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]
     for word in search.split():
         # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
         short, dot, rest = word.rpartition(".")
-        whole, parts = name_key(word), (name_key(short + dot), name_key(rest))
+        whole = name_key(word)
+        parts = (name_key(short + dot), name_key(rest))
         keys = ((invitee, name_key(f"{invitee.invitation.name} {invitee.representative}")) for invitee in matches)
         matches = [
             invitee for invitee, key in keys if word in key or whole in key or all(part in key for part in parts)

@@ -90,7 +90,8 @@ def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt
     round_ = round_of(session, invitation.consultation_id)
     lock_open(session, round_)
     subject = checked_name(subject, "subject") if subject.strip() else ""
-    idempotency_key, earlier_comments = _prefix(invitee) + digest_of(f"{subject} {text}"), comments_of(session, invitee)
+    idempotency_key = _prefix(invitee) + digest_of(f"{subject} {text}")
+    earlier_comments = comments_of(session, invitee)
     if any(opinion.once == idempotency_key for opinion in earlier_comments):
         return
     if len(earlier_comments) >= MAX_COMMENTS:

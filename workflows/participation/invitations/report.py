@@ -32,7 +32,8 @@ def by_sector(session: Session, round_: Round) -> dict[str, Figures]:
     """Return the figures of each sector that has any. Walk-ins without a sector are under the empty key."""
     counts: defaultdict[str, Counter[str]] = defaultdict(Counter)
     speakers = select(Opinion.speaker).where(Opinion.consultation_id == round_.id, IS_COUNTED).distinct()
-    came, commented = presences(session, round_), set(map(name_key, session.scalars(speakers)))
+    came = presences(session, round_)
+    commented = set(map(name_key, session.scalars(speakers)))
     for invitation, participation, _link, _contact in invitees(session, round_.id):
         counts[invitation.sector].update(
             invited=1,

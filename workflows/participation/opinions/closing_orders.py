@@ -53,7 +53,8 @@ class RecordClosingOrder(Command):
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        round_, letter = get_round(uow.session, self.round_key), self.letter
+        round_ = get_round(uow.session, self.round_key)
+        letter = self.letter
         paper = recording.store(
             uow,
             request,

@@ -20,7 +20,8 @@ def open_window(session: Session, round_: Round, last_day: dt.date | None, *, no
 
     Late opinions that were waiting for the next round are moved into this one.
     """
-    consultation, today = round_.consultation, day_of(now)
+    consultation = round_.consultation
+    today = day_of(now)
     closes = end_of(max(last_day or consultation.meeting_date or today, today))
     consultation.window_opens_at = consultation.window_opens_at or now
     consultation.window_closes_at = max(

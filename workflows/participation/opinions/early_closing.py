@@ -73,21 +73,26 @@ def shorten(uow: UnitOfWork, round_: Round, order: Order, *, paper: PaperRecord 
         NotAuthorized: The actor is not the signer, and has no paper record of this order.
         ConcurrentUpdate: The closing date has just changed.
     """
-    session, consultation = uow.session, round_.consultation
-    if not (_is_record_of(paper, round_, order, uow.now) if paper else may_order(uow, round_.document, uow.actor)):
+    session = uow.session
+    consultation = round_.consultation
+    is_allowed = _is_record_of(paper, round_, order, uow.now) if paper else may_order(uow, round_.document, uow.actor)
+    if not is_allowed:
         raise NotAuthorized(act="shorten_comment_period")
-    advertised, closes = check_order(round_, order, uow.now), end_of(order.last_day)
+    advertised = check_order(round_, order, uow.now)
+    closes = end_of(order.last_day)
     if consultation.process_instance_id is not None:  # the instance is locked before the round, as in the service tasks
         instance_id = str(consultation.process_instance_id)
         entry = {"round": consultation.round, "advertised_day": day_of(advertised), **asdict(order)}
-        entry |= {"paper": audited(session, paper)} if paper else {}
+        if paper:
+            entry |= {"paper": audited(session, paper)}
         uow.history.attest(instance_id, SHORTENED, entry, element_id=None)
         with uow.as_system():
             uow.jobs.move_timers(instance_id, due_at=advertised, to=closes)
     lock(session, round_)
     if consultation.window_closes_at != advertised:
         raise ConcurrentUpdate
-    consultation.window_closes_at, consultation.shortened_at = closes, uow.now
+    consultation.window_closes_at = closes
+    consultation.shortened_at = uow.now
     shortening = Shortening(
         consultation_id=consultation.id,
         advertised_day=day_of(advertised),
@@ -117,7 +122,8 @@ def restore_advertised_date(session: Session, round_: Round, now: dt.datetime) -
             and open_until(round_, now) is None
             and now < end_of(shortening.advertised_day)
         ):
-            consultation.window_closes_at, consultation.shortened_at = end_of(shortening.advertised_day), None
+            consultation.window_closes_at = end_of(shortening.advertised_day)
+            consultation.shortened_at = None
             session.delete(shortening)
     if consultation.window_closes_at is not None and day_of(consultation.window_closes_at) == day_of(now):
         consultation.window_closes_at = end_of(day_of(now))  # closing during the last day itself left no `Shortening`

@@ -21,7 +21,9 @@ LONGEST: Final = 500
 def notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
     """Return the non-empty notes by field, and their revision number."""
     row = session.get(ForumNotes, round_.id)
-    return ({name: text for name in FIELDS if (text := getattr(row, name))}, row.revision) if row else ({}, 0)
+    if not row:
+        return {}, 0
+    return {name: text for name in FIELDS if (text := getattr(row, name))}, row.revision
 
 
 def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str], *, revision: int | None) -> None:

@@ -180,16 +180,16 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
     document = plans[cycle]
     rounds = _rounds_of(session, document)
     return PublicPlan(
-        document,
-        {"unit": unit.code, "cycle": cycle},
-        stations_of(session, document, rounds[0] if rounds else None, now=now),
-        [
+        document=document,
+        at={"unit": unit.code, "cycle": cycle},
+        stations=stations_of(session, document, rounds[0] if rounds else None, now=now),
+        rounds=[
             as_public(session, Round(consultation, document), now=now)
             for consultation in rounds
             if _is_public(consultation)
         ],
-        skips_of(session, document),
-        approved_edition(session, document),
+        skips=skips_of(session, document),
+        approved=approved_edition(session, document),
         has_skipped_review=bool(finished_with_skips(session, [document])),
     )
 
@@ -253,7 +253,8 @@ def public_round(session: Session, unit: str, cycle: str, number: int, *, now: d
 
 def as_public(session: Session, round_: Round, *, now: dt.datetime) -> PublicRound:
     """Add the details that public pages need to a round. The caller checks that the reader may see the round."""
-    unit, closings = session.get_one(Unit, round_.document.unit), early_closings(session, round_)
+    unit = session.get_one(Unit, round_.document.unit)
+    closings = early_closings(session, round_)
     return PublicRound(round_.consultation, round_.document, unit, _is_open(round_, now), closings)
 
 
@@ -261,12 +262,12 @@ def early_closings(session: Session, round_: Round) -> list[EarlyClosing]:
     """Return each shortening of a round's comment period, with personal data in its reason masked."""
     return [
         EarlyClosing(
-            shortening.advertised_day,
-            shortening.last_day,
-            shortening.order_number,
-            shortening.order_date,
-            PUBLIC.mask(shortening.reason or ""),
-            bool(shortening.paper_id),
+            advertised_day=shortening.advertised_day,
+            last_day=shortening.last_day,
+            order_number=shortening.order_number,
+            order_date=shortening.order_date,
+            reason=PUBLIC.mask(shortening.reason or ""),
+            is_from_paper=bool(shortening.paper_id),
         )
         for shortening in shortenings_of(session, round_)
     ]
@@ -337,12 +338,12 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     )
     is_over = consultation.held_on is not None or day < day_of(read.now)
     return Forum(
-        day,
-        time,
-        PUBLIC_VENUE.mask(place),
-        is_online,
-        is_over,
-        notes_of(read.session, round_)[0],
+        day=day,
+        time=time,
+        place=PUBLIC_VENUE.mask(place),
+        is_online=is_online,
+        is_over=is_over,
+        notes=notes_of(read.session, round_)[0],
     )
 
 
@@ -385,7 +386,8 @@ def _is_running(round_: Round) -> bool:
 
 
 def _is_open(round_: Round, now: dt.datetime) -> bool:
-    opens, closes = round_.consultation.window_opens_at, round_.consultation.window_closes_at
+    opens = round_.consultation.window_opens_at
+    closes = round_.consultation.window_closes_at
     return bool(_is_running(round_) and opens and closes and opens <= now < closes)
 
 

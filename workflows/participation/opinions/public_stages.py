@@ -67,7 +67,8 @@ def stations_of(
     start_times = {
         row[0]: row[1] for row in session.execute(steps.where(Step.state != StepState.CANCELLED).group_by(Step.stage))
     }
-    reached, cycle = _reached(document, last_round, start_times, now), session.get_one(Cycle, document.cycle_id)
+    reached = _reached(document, last_round, start_times, now)
+    cycle = session.get_one(Cycle, document.cycle_id)
     consultation_end = (
         (last_round.window_closes_at or last_round.held_on or last_round.meeting_date) if last_round else None
     )
@@ -80,16 +81,19 @@ def stations_of(
         start_times.get("announcement"),
         document.announced_on,
     )
-    stages, earliest = [], day_of(now)
+    stages = []
+    earliest = day_of(now)
     for stage, ended, step in zip(Stage, ends, _DUE_STEPS[Level(document.level)], strict=True):
-        is_done, end = stage < reached, ended
+        is_done = stage < reached
+        end = ended
         if not is_done and not (stage is Stage.HEARING and consultation_end):
             due = due_row(session, cycle, step, document.unit)
             end = due.due if due else None
         day = day_of(end) if isinstance(end, dt.datetime) else end
         is_outdated = not is_done and (day or earliest) < earliest
         stages.append(Station(stage, is_done, stage == reached, day, is_outdated, skips.get(stage, ())))
-        earliest = earliest if is_done else max(earliest, day or earliest)
+        if not is_done:
+            earliest = max(earliest, day or earliest)
     return _with_papers(session, document, last_round, stages)
 
 
@@ -142,7 +146,7 @@ def _reached(
 ) -> int:
     """Return the number of the plan's current stage. An announced plan is one past the last stage."""
     if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
-        return Stage.ANNOUNCING + (document.state == DocumentState.ANNOUNCED)
+        return Stage.ANNOUNCING + (1 if document.state == DocumentState.ANNOUNCED else 0)
     if document.state == DocumentState.SUBMITTED:
         return Stage.REVIEW
     if (

@@ -90,7 +90,8 @@ def correct(
 ) -> None:
     """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
     partnership = _managed(uow, partnership_id, State.ACTIVE, seen=seen)
-    reason, before = checked_text(reason, "reason", required=True), _lines(partnership)
+    reason = checked_text(reason, "reason", required=True)
+    before = _lines(partnership)
     earlier_assignments = {
         commitment: (commitment.due_on, commitment.owner_code) for commitment in partnership.commitments
     }
@@ -100,10 +101,8 @@ def correct(
         if earlier != (commitment.due_on, commitment.owner_code):
             tasks.COMMITMENT.stop(uow, commitment, tasks.NOT_NEEDED)
     after = _lines(partnership)
-    old, new = (
-        [f"เดิม: {line}" for line in before if line not in after],
-        [f"ใหม่: {line}" for line in after if line not in before],
-    )
+    old = [f"เดิม: {line}" for line in before if line not in after]
+    new = [f"ใหม่: {line}" for line in after if line not in before]
     log(uow, partnership, "corrected", reason, *old, *new)
     tasks.update_tasks(uow, partnership)
 
@@ -128,7 +127,8 @@ def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
 def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     """Reopen a closed agreement, so that it can be corrected."""
     partnership = _managed(uow, partnership_id, State.CLOSED)
-    partnership.state, partnership.result = State.ACTIVE, ""
+    partnership.state = State.ACTIVE
+    partnership.result = ""
     log(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
     tasks.start_partnership(uow, partnership)
     tasks.update_tasks(uow, partnership)
@@ -159,7 +159,8 @@ def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof
     if partnership.ends_on and partnership.ends_on < signature.day:
         raise DateOutOfOrder(field="ends_on", limit=signature.day)
     store_proof(uow, partnership, signature, is_agreement=True)
-    partnership.signed_on, partnership.reference = signature.day, checked_text(signature.reference, "reference")
+    partnership.reference = checked_text(signature.reference, "reference")
+    partnership.signed_on = signature.day
 
 
 def _lines(partnership: Partnership) -> list[str]:

@@ -53,10 +53,8 @@ def deliver(
         raise PartnershipChanged
     amount = commitment.amount - commitment.delivered if part is None else part
     check_value(amount, in_kind=commitment.in_kind)
-    file, reference = (
-        store_proof(uow, partnership, proof, is_agreement=False),
-        checked_text(proof.reference, "reference"),
-    )
+    file = store_proof(uow, partnership, proof, is_agreement=False)
+    reference = checked_text(proof.reference, "reference")
     delivery = PartnerDelivery(
         delivered_on=proof.day, amount=amount, completes=part is None, reference=reference, file=file
     )

@@ -95,7 +95,9 @@ class Commitment(Base):
             return "unsigned"
         if self.kept_on:
             return "kept_late" if self.kept_on > self.due_on else "kept"
-        return ("late" if today > self.due_on else "waiting") if self.is_open else "unmet"
+        if not self.is_open:
+            return "unmet"
+        return "late" if today > self.due_on else "waiting"
 
 
 class ProofFile(Base):

@@ -46,7 +46,8 @@ def receive(uow: UnitOfWork, offer: Offer, source: rate_limits.Source, *, words:
     verdict = rate_limits.count(
         session, source, words=words, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
     )
-    offer.received_at, offer.state = uow.now, OfferState.HELD
+    offer.received_at = uow.now
+    offer.state = OfferState.HELD
     if not verdict.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
         offer.state = OfferState.WAITING
         OFFER.start(uow, offer, offer.unit, offer.about_name, {})
@@ -83,7 +84,9 @@ def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
 
 def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
     """Link a locked offer to the agreement that resulted from it, and complete its task."""
-    offer.state, offer.decided_at, offer.partnership_id = OfferState.ACCEPTED, uow.now, partnership_id
+    offer.state = OfferState.ACCEPTED
+    offer.decided_at = uow.now
+    offer.partnership_id = partnership_id
     OFFER.complete(uow, offer, REVIEW, {"comment": "รับข้อเสนอและจัดทำข้อตกลงแล้ว"}, for_anyone=True)
 
 

@@ -68,7 +68,9 @@ def write_terms(uow: UnitOfWork, partnership: Partnership, terms: Terms, offered
         raise InvalidTerms(field="commitments")
     partnership.title = checked_text(terms.title, "title", required=True)
     partnership.purpose = checked_text(terms.purpose, "purpose")
-    partnership.kind, partnership.ends_on, partnership.is_public = terms.kind, terms.ends_on, terms.is_public
+    partnership.kind = terms.kind
+    partnership.ends_on = terms.ends_on
+    partnership.is_public = terms.is_public
     write_texts(partnership, {name: checked_text(text, name) for name, text in terms.texts.items()})
     partnership.sha256 = terms.sha256
     session.add(partnership)
@@ -143,10 +145,10 @@ def _write_pledge(commitment: Commitment, pledge: Pledge, names: Mapping[str, st
         require_no_deliveries(commitment, "gives")
     commitment.description = checked_text(pledge.description, "description", required=True)
     write_texts(commitment, {name: checked_text(text, name) for name, text in pledge.texts.items()})
-    commitment.in_kind, commitment.amount, commitment.due_on = pledge.in_kind, pledge.amount, pledge.due_on
-    commitment.about, commitment.about_name, commitment.owner = (
-        pledge.about,
-        names[pledge.about],
-        owners.get(pledge.owner),
-    )
+    commitment.in_kind = pledge.in_kind
+    commitment.amount = pledge.amount
+    commitment.due_on = pledge.due_on
+    commitment.about = pledge.about
+    commitment.about_name = names[pledge.about]
+    commitment.owner = owners.get(pledge.owner)
     tally(commitment)

@@ -112,18 +112,21 @@ def mask_except_phones(opened: Opened) -> Opened:
 def _phones(value: Value) -> list[str]:
     text = canonical(shown(value)).replace("(", "").replace(")", "")
     text = keyboard_form(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
-    phones, reached = [], 0
+    phones = []
+    reached = 0
     for start, end, kind in sorted(find_numbers(text, mistyped=True)):
         if start >= reached:
             reached = extension.end() if (extension := _EXTENSION.match(text, end)) else end
-            phones += [text[start:reached]] if kind is Kind.PHONE else []
+            if kind is Kind.PHONE:
+                phones.append(text[start:reached])
     return phones
 
 
 def _phone_cells(table: Table) -> dict[int, list[Value]]:
     """Return the phone cells by row. A row with nothing else continues the row above it."""
     cells_by_row: dict[int, list[Value]] = {row.number: [] for row in table.rows}
-    columns, owner = table.of_field("phone"), None
+    columns = table.of_field("phone")
+    owner = None
     for row in table.rows:
         if owner is None or any(value for index, value in enumerate(row.values) if index not in columns):
             owner = row.number
@@ -143,10 +146,13 @@ class _TableRows:
     """A reader for one table, which applies its group and district headings to the rows below them."""
 
     def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
-        self._table, self._interpreter, self._findings = table, interpreter, findings
+        self._table = table
+        self._interpreter = interpreter
+        self._findings = findings
         self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
         self._phone_cells = _phone_cells(table)
-        self._rows, start = Rows(table.sheet, findings, interpreter), len(findings)
+        self._rows = Rows(table.sheet, findings, interpreter)
+        start = len(findings)
         used_columns = [index for columns in self._columns.values() for index in columns]
         self._cells = self._rows.of(
             table, used_columns, (), lambda _text: not self._columns["number"] and len(used_columns) == 1
@@ -171,9 +177,11 @@ class _TableRows:
                 starts.append(cells.at.row)
                 yield self._line(cells, name, group, district)
             elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(texts))):
-                district, is_district_outer = text.removeprefix("เขต"), is_district_outer or not group
+                district = text.removeprefix("เขต")
+                is_district_outer = is_district_outer or not group
             elif role is RowRole.HEADING:
-                group, district = _bare(" ".join(texts)), district if is_district_outer else ""
+                group = _bare(" ".join(texts))
+                district = district if is_district_outer else ""
             elif role is RowRole.TOTAL:
                 self._check_total(cells, len(starts))
             elif role is not RowRole.NOTE:
@@ -226,7 +234,9 @@ class _TableRows:
         kind = self._text(cells, "kind")
         if _LOCAL_TYPE.fullmatch(kind):  # Lists of local governments often split อบต.อวน into a type and a name.
             prefix = kind if kind.startswith(("เทศบาล", "องค์การ")) else f"{kind.rstrip('.')}."
-            name, kind = name if _LOCAL_TYPE.search(name) or "เทศมนตรี" in name else prefix + name, ""
+            if not _LOCAL_TYPE.search(name) and "เทศมนตรี" not in name:
+                name = prefix + name
+            kind = ""
         return StakeholderLine(
             at=cells.at,
             name=name,

@@ -29,7 +29,8 @@ from workflows.participation.stakeholders.register import CONTACT_FIELDS, Regist
 def find_or_add(uow: UnitOfWork, unit: str, name: str, *, sector: str = "", **details: str) -> Stakeholder:
     """Return the organisation with this name in any spelling, or add it with these details."""
     access_of(uow).require_write(unit)
-    provinces, name = provinces_of(uow.session, unit, uow.now), tidy(name)
+    provinces = provinces_of(uow.session, unit, uow.now)
+    name = tidy(name)
     validate({"name": name}, provinces[0])
     for province in provinces:
         register = Register(uow.session, province, lock=True)
@@ -76,7 +77,8 @@ def register_offices(uow: UnitOfWork, unit: str, province: str, names: Sequence[
 def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, shown: str | None) -> None:
     """Change an entry. `shown` is the `version` of the entry that the user saw."""
     register, office = lock_entry(uow, unit, code)
-    values, entry = {field: tidy(value) for field, value in values.items()}, register.entry(office)
+    values = {field: tidy(value) for field, value in values.items()}
+    entry = register.entry(office)
     validate(values, register.province)
     if shown not in {None, version(entry)} and any(getattr(entry, field) != value for field, value in values.items()):
         raise StakeholderChanged

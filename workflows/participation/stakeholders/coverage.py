@@ -66,7 +66,8 @@ class Names:
     """A matcher from the names on an invitation list to register entries, including variant and former names."""
 
     def __init__(self, session: Session, unit: str, at: dt.datetime) -> None:
-        self.unit, self.provinces = unit, provinces_of(session, unit, at)
+        self.unit = unit
+        self.provinces = provinces_of(session, unit, at)
         self._keys: dict[str, str] = {}
         self.entries = stakeholders(session, unit, at)
         codes = {entry.code: entry for entry in self.entries}
@@ -102,7 +103,8 @@ class Names:
 
 def previous_consultation(session: Session, consultation: Consultation) -> Consultation | None:
     """Return the unit's latest held round with invitees on a plan of an earlier fiscal year."""
-    document, year = session.get_one(Document, consultation.document_id), _year_of(session, consultation)
+    document = session.get_one(Document, consultation.document_id)
+    year = _year_of(session, consultation)
     earlier = {
         plan.id: cycle.fiscal_year for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year < year
     }
@@ -119,11 +121,19 @@ def coverage_of(session: Session, names: Names, invited: Mapping[str, str], prev
     earlier = (
         {invitation.name: invitation.sector for invitation in INVITATIONS.of(session, previous.id)} if previous else {}
     )
-    current_counts, previous_counts = names.tally(invited), names.tally(earlier)
+    current_counts = names.tally(invited)
+    previous_counts = names.tally(earlier)
     registered = names.tally({entry.name: entry.sector for entry in names.entries})
-    quotas, present = quotas_of(session, names.unit), set(map(names.identity, invited))
+    quotas = quotas_of(session, names.unit)
+    present = set(map(names.identity, invited))
     counts = (
-        Count(key, current_counts[key], registered[key], quotas.get(key, 0), previous_counts[key])
+        Count(
+            key,
+            invited=current_counts[key],
+            registered=registered[key],
+            minimum=quotas.get(key, 0),
+            previous=previous_counts[key],
+        )
         for key in (*Sector, *KINDS)
     )
     public = (entry.name for entry in names.entries if entry.sector in PUBLIC_SECTORS and entry.province == names.unit)

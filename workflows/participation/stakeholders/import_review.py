@@ -39,7 +39,8 @@ class Review:
     """The outcome of each row. An empty cell never erases a value, and only the first of repeated rows counts."""
 
     def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
-        self._register, self._province = register, register.province
+        self._register = register
+        self._province = register.province
         self._aliases = register.aliases()
         self.findings: list[Finding] = []
         self._seen: set[str] = set()
@@ -121,7 +122,8 @@ class Review:
     def _row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
         if not self._is_valid("name", name):
             return ReviewedRow(line.at, name, "invalid", {})
-        key, district_in_name = key_of(name, self._province), self._register.district_of(name)
+        key = key_of(name, self._province)
+        district_in_name = self._register.district_of(name)
         first_district = next(iter(self._districts[key]), "")
         district = values.get("district") or district_in_name or first_district
         offices = self._register.matches(name, district)

@@ -103,9 +103,11 @@ def apply_list(
     for row in review.rows:
         if values := row.values | ({"sector": default_sector} if row.status == "no_sector" else {}):
             if row.entry:
-                office, before = register.offices[row.entry.code], {key: getattr(row.entry, key) for key in values}
+                office = register.offices[row.entry.code]
+                before = {key: getattr(row.entry, key) for key in values}
             else:
-                office, before = register.add(uow, row.name, values["sector"], added_for=stored.scope), {}
+                office = register.add(uow, row.name, values["sector"], added_for=stored.scope)
+                before = {}
             register.write(uow, office, values, reason=stored.name)
             written.append(WrittenEntry(office.code, version(register.entry(office)), before))
     changed = sum(bool(entry.before) for entry in written)

@@ -112,7 +112,9 @@ def _votes(votes: Votes | None) -> str:
     if votes is None:
         return "โดยไม่มีผู้คัดค้าน"
     totals = f"ด้วยคะแนน {votes.in_favour} ต่อ {votes.against} เสียง งดออกเสียง {votes.abstained} เสียง"
-    return totals + " โดยประธานออกเสียงชี้ขาด" * votes.casting
+    if votes.casting:
+        totals += " โดยประธานออกเสียงชี้ขาด"
+    return totals
 
 
 def _day(day: dt.date) -> str:

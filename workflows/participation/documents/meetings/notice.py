@@ -27,9 +27,12 @@ def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
 
     The office's registry adds the letter's running number.
     """
-    session, unit, is_cancelled = read.session, meeting.unit, meeting.stage == Stage.CANCELLED
+    session = read.session
+    unit = meeting.unit
+    is_cancelled = meeting.stage == Stage.CANCELLED
     ended_at = read.instances.get(meeting.instance_id).ended_at
-    as_of, year = ended_at or read.now, fiscal_year(meeting.day)
+    as_of = ended_at or read.now
+    year = fiscal_year(meeting.day)
     dated = day_of(as_of) if is_cancelled else meeting.called_on
     letterhead = unit_letterhead(session, unit, as_of)
     signer, post = signatory(read, head_of(unit), letterhead, as_of)

@@ -81,11 +81,14 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
 
     from workflows.participation.documents.meetings.page_numbers import number_pages
 
-    writer, omitted, size = PdfWriter(), [], 0
+    writer = PdfWriter()
+    omitted = []
+    size = 0
     writer.append(io.BytesIO(notice), "หนังสือนัดประชุมและระเบียบวาระ", import_outline=False)
     for done, section in enumerate(sections):
         progress.report(done, len(sections))
-        start, lines = len(writer.pages), []
+        start = len(writer.pages)
+        lines = []
         for document in section.enclosures:
             body = document.load()
             if size + len(body) <= MAX_BYTES and (pages := _append(writer, body)):

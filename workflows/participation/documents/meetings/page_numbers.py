@@ -13,7 +13,8 @@ _FONT: Final = {"/Type": "/Font", "/Subtype": "/Type1", "/BaseFont": "/Helvetica
 def number_pages(writer: PdfWriter) -> None:
     """Print a number such as 3 / 20 in the top right corner of every page."""
     font = DictionaryObject({NameObject(key): NameObject(value) for key, value in _FONT.items()})
-    save_state, total = _stream(writer, "q\n"), len(writer.pages)
+    save_state = _stream(writer, "q\n")
+    total = len(writer.pages)
     for number, page in enumerate(writer.pages, 1):
         try:
             corner = _corner(page)

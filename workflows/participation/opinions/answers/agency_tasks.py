@@ -94,7 +94,8 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
         GivingRefused: The position is not in `offices_to_ask`, the due date has passed, or the answers are closed.
     """
     begin_work(uow, round_)
-    session, document = uow.session, round_.document
+    session = uow.session
+    document = round_.document
     group = get_group(session, round_, group_id)
     if not round_.takes_opinions or position not in offices_to_ask(session, document.unit, uow.now):
         raise GivingRefused(field="position")
@@ -104,11 +105,10 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
         group.owner = position
         note(uow, round_, "given", count=0, text=_name_of(session, position), group_id=group.id)
         end_idle_tasks(uow, round_)
-    current_variables = uow.tasks.get(task.id).variables if (task := _task_of(uow, round_.id, position)) else {}
-    earlier_notes, new_note = (
-        str(current_variables.get("request", "")),
-        request and f"{STAFF.mask(group.topic)}: {request}",
-    )
+    task = _task_of(uow, round_.id, position)
+    current_variables = uow.tasks.get(task.id).variables if task else {}
+    earlier_notes = str(current_variables.get("request", ""))
+    new_note = f"{STAFF.mask(group.topic)}: {request}" if request else ""
     notes = earlier_notes if new_note in earlier_notes else f"{earlier_notes}\n{new_note}".strip()
     request_variables = {"position": position, "due": due.isoformat(), "request": notes}
     if request_variables.items() <= current_variables.items():
@@ -163,7 +163,8 @@ def _take_answers(acting: Acting, assignment: OpinionAssignment, event: engine.e
         GroupsUnanswered: The office leaves a group unanswered without returning it with a reason.
     """
     session = acting.session
-    round_, reason = round_of(session, assignment.consultation_id), str(event.variables.get("comment") or "").strip()
+    round_ = round_of(session, assignment.consultation_id)
+    reason = str(event.variables.get("comment") or "").strip()
     office_groups = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=assignment.position)
     unanswered = len(session.scalars(office_groups.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
     if unanswered and not (reason and event.variables.get("gives_back")):

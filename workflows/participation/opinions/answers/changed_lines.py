@@ -42,9 +42,11 @@ def differences(old: Lines, new: Lines) -> list[Line]:
     """Return the lines that differ between two versions of an object."""
     changes = []
     for label in {**new, **old}:
-        before, after = old.get(label, []), new.get(label, [])
-        compared = ([_normalised(one) for one in side] for side in (before, after))
-        for tag, start, end, to_start, to_end in SequenceMatcher(None, next(compared), next(compared)).get_opcodes():
+        before = old.get(label, [])
+        after = new.get(label, [])
+        old_texts = [_normalised(text) for text in before]
+        new_texts = [_normalised(text) for text in after]
+        for tag, start, end, to_start, to_end in SequenceMatcher(None, old_texts, new_texts).get_opcodes():
             if tag != "equal":
                 changes += [
                     Line(label, *pair) for pair in zip_longest(before[start:end], after[to_start:to_end], fillvalue="")

@@ -81,10 +81,12 @@ class EffectCheck:
     """Compares the edition with which a round was published with another one, by default the current edition."""
 
     def __init__(self, session: Session, round_: Round, edition: int | None = None) -> None:
-        self._session, self._round = session, round_
+        self._session = session
+        self._round = round_
         self.edition = edition or current_edition(session, round_.document) or 0
         self._is_approved = self.edition == approved_edition(session, round_.document)
-        self._published, self._checked = Drafts(session, round_), Drafts(session, round_, self.edition)
+        self._published = Drafts(session, round_)
+        self._checked = Drafts(session, round_, self.edition)
 
     def status_of(self, effect: Effect) -> EffectStatus | None:
         """Return the status of a published effect, or None while there is nothing to add to the published answer."""
@@ -118,7 +120,9 @@ class EffectCheck:
     def _contents(self) -> tuple[Content | None, Content, Content] | None:
         """The contents of the consulted, the published and the checked edition, or None if they cannot be compared."""
         try:
-            consulted, promised, checked = self._published.old, self._published.new, self._checked.new
+            consulted = self._published.old
+            promised = self._published.new
+            checked = self._checked.new
         except SealBroken:  # A damaged edition proves nothing. The integrity checks report the damage.
             return None
         return None if promised is None or checked is None else (consulted, promised, checked)
@@ -150,7 +154,8 @@ class EffectCheck:
         return comparison
 
     def _compare_books(self) -> Standing:
-        (consulted, promised), checked = self._published.books, self._checked.books[1]
+        consulted, promised = self._published.books
+        checked = self._checked.books[1]
         if promised - consulted <= checked:
             return Standing.SAME_BOOK
         replaced = consulted - promised
@@ -165,7 +170,9 @@ def _compare_object(effect: Effect, consulted: Content | None, promised: Content
         return Standing.REINSTATED if checked_uid else Standing.STANDS, ()
     if checked_uid is None:
         return Standing.GONE, ()
-    before, after, current = lines_of(consulted, uid), lines_of(promised, uid), lines_of(checked, checked_uid)
+    before = lines_of(consulted, uid)
+    after = lines_of(promised, uid)
+    current = lines_of(checked, checked_uid)
     if effect.kind == EffectKind.PROJECT:
         label = money_line(effect.year or 0, 0).label
         before, after, current = ({label: lines.get(label, [])} for lines in (before, after, current))

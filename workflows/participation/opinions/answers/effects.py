@@ -67,10 +67,14 @@ class Drafts:
         The default is the edition that resulted from the round or, if the round has not ended, the newest edition with
         its working copy.
         """
-        consultation, last = round_.consultation, last_edition(session, round_.document)
+        consultation = round_.consultation
+        last = last_edition(session, round_.document)
         newest = last.number if last else None
-        self._session, self._document, self._heard = session, round_.document, consultation.edition_number
-        self.edition = edition or ((consultation.amended_number or self._heard) if round_.is_final else newest)
+        self._session = session
+        self._document = round_.document
+        self._heard = consultation.edition_number
+        default_edition = (consultation.amended_number or self._heard) if round_.is_final else newest
+        self.edition = edition or default_edition
         self.is_unsent = last is not None and last.number == self.edition and last.state == EditionState.DRAFT
 
     @cached_property
@@ -157,8 +161,10 @@ def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
         EffectRefused: The group is not accepted or has too many effects, or the draft does not confirm the effect.
     """
     _begin(uow, round_)
-    session, effect.text = uow.session, tidy(effect.text or "")
-    group, diff = get_group(session, round_, effect.group_id), Drafts(session, round_)
+    session = uow.session
+    effect.text = tidy(effect.text or "")
+    group = get_group(session, round_, effect.group_id)
+    diff = Drafts(session, round_)
     proof = diff.proof_of(effect)
     existing_keys = {
         (existing.kind, existing.uid, existing.year, existing.text)

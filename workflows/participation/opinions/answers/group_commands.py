@@ -89,7 +89,8 @@ def group_of_one(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) ->
     """
     begin_work(uow, round_)
     about = uow.session.scalar(select(Opinion.about).filter_by(id=opinion_id))
-    uow.session.add(group := OpinionGroup(consultation_id=round_.id, topic=as_topic(topic), about=about))
+    group = OpinionGroup(consultation_id=round_.id, topic=as_topic(topic), about=about)
+    uow.session.add(group)
     uow.session.flush()
     if not sort_into(uow, round_, group.id, Opinion.id == opinion_id, Opinion.group_id.is_(None)):
         raise GroupChanged
@@ -162,5 +163,6 @@ def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, r
         return
     if group.disposition != Disposition.PASSED_ON or group.revision != revision:
         raise GroupChanged
-    group.reply, group.revision = reply, revision + 1
+    group.reply = reply
+    group.revision = revision + 1
     note(uow, round_, "replied", count=0, text=reply, group_id=group.id)

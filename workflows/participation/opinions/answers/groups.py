@@ -114,7 +114,8 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
     if round_.is_final:
         raise AnswersFinal
     is_passed_on = said.disposition == Disposition.PASSED_ON
-    reason, passed_to = said.reason.strip(), tidy(said.passed_to) if is_passed_on else ""
+    reason = said.reason.strip()
+    passed_to = tidy(said.passed_to) if is_passed_on else ""
     if not any(map(str.isalpha, reason)) or len(reason) > LONGEST:
         raise AnswerRefused(field="reason")
     if is_passed_on and not 0 < len(passed_to) <= LONGEST_NAME:
@@ -126,8 +127,12 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
         ensure_own_words(uow.session, round_, reason)
         if passed_to != group.passed_to:
             group.reply = ""  # The reply came from another office. It remains in the history.
-        group.disposition, group.reason, group.passed_to = said.disposition, reason, passed_to
-        group.answered_at, group.answered_by, group.revision = uow.now, uow.actor.id, group.revision + 1
+        group.disposition = said.disposition
+        group.reason = reason
+        group.passed_to = passed_to
+        group.answered_at = uow.now
+        group.answered_by = uow.actor.id
+        group.revision += 1
     opinion_count = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)
     if is_new:
         note(uow, round_, said.disposition, count=opinion_count, text=reason, group_id=group.id)

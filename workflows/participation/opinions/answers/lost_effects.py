@@ -126,7 +126,8 @@ def explain_losses(
         LossChanged: There is nothing to explain, or the losses differ from `revision`.
         LossReasonRefused: The reason is empty or too long.
     """
-    session, reason = uow.session, tidy(reason)
+    session = uow.session
+    reason = tidy(reason)
     check_drafter(uow, round_)
     lock(session, round_)
     number = get_edition(session, round_.document, edition).number
@@ -147,7 +148,8 @@ def explain_losses(
 
 def _report_changes(session: Session, round_: Round, now: dt.datetime) -> None:
     """Queue an email to the senders of each topic whose effects have changed since they were last reported."""
-    lost, changed_group_ids = {effect.id: status for effect, status in losses_in(session, round_)}, set()
+    lost = {effect.id: status for effect, status in losses_in(session, round_)}
+    changed_group_ids = set()
     for effect in effects_of(session, round_, _CAN_BE_LOST):
         status = lost.get(effect.id)
         if status and status.needs_reason:

@@ -57,7 +57,8 @@ def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
         TemplateRefused: The text has no letters or is too long, or the unit has the maximum number of templates.
     """
     check_drafter(uow, round_)
-    text, templates = tidy(text), own_templates(uow.session, round_)
+    text = tidy(text)
+    templates = own_templates(uow.session, round_)
     if text in templates or text in SHIPPED:
         return
     if not any(map(str.isalpha, text)) or len(text) > LONGEST_TEMPLATE or len(templates) >= MOST:

@@ -43,7 +43,9 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
     """
     check_drafter(uow, round_)
     lock(uow.session, round_)
-    group, target, matching_texts = get_group(uow.session, round_, group_id), mended(phrase).strip(), []
+    group = get_group(uow.session, round_, group_id)
+    target = mended(phrase).strip()
+    matching_texts = []
 
     def redact(text: str) -> str:
         if len(target) not in _LENGTHS or target not in mended(text).replace(STRUCK, ""):
@@ -57,7 +59,8 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
         setattr(group, name, redact(getattr(group, name)))
     _from_effects(uow, round_, group, redact)
     for opinion in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
-        opinion.reason, opinion.on_what = group.reason, redact(opinion.on_what)
+        opinion.reason = group.reason
+        opinion.on_what = redact(opinion.on_what)
         if opinion.public_text:
             opinion.public_text = redact(opinion.public_text)
         elif redact(opinion.text) != opinion.text:

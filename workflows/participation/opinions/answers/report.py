@@ -77,15 +77,15 @@ def rows_of(session: Session, round_: Round, *conditions: ColumnElement[bool], e
     current one.
     """
     mask_partners = veil_of(session, round_.document.id).over
-    check, redactor = cache(lambda: EffectCheck(session, round_, edition)), cache(lambda: _redactor(session, round_))
+    check = cache(lambda: EffectCheck(session, round_, edition))
+    redactor = cache(lambda: _redactor(session, round_))
     diff = None if round_.consultation.published_at else Drafts(session, round_)
-    effects, mask_answer = (
-        defaultdict(list),
-        cache(lambda text: PUBLIC_ANSWER.mask(mask_partners(text)) if text else text),
-    )
+    effects = defaultdict(list)
+    mask_answer = cache(lambda text: PUBLIC_ANSWER.mask(mask_partners(text)) if text else text)
     unreleased = UnreleasedBaselines(session, round_, edition)
     for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *conditions):
-        if proof := diff.proof_of(effect) if diff else kept_proof(effect):
+        proof = diff.proof_of(effect) if diff else kept_proof(effect)
+        if proof:
             status = None if diff else check().status_of(effect)
             if status and status.loss:
                 status = replace(
@@ -100,15 +100,15 @@ def rows_of(session: Session, round_: Round, *conditions: ColumnElement[bool], e
     opinion_count = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (
         Row(
-            group.id,
-            count,
-            str(group.disposition),
-            mask_answer(group.topic) if group.about else PUBLIC.mask(mask_partners(group.topic)),
-            mask_answer(group.reason),
-            mask_answer(group.passed_to),
-            mask_answer(group.reply) if group.passed_to else "",
-            effects[group.id],
-            skipped,
+            id=group.id,
+            count=count,
+            disposition=str(group.disposition),
+            topic=mask_answer(group.topic) if group.about else PUBLIC.mask(mask_partners(group.topic)),
+            reason=mask_answer(group.reason),
+            passed_to=mask_answer(group.passed_to),
+            reply=mask_answer(group.reply) if group.passed_to else "",
+            effects=effects[group.id],
+            has_skipped_review=skipped,
         )
         for group, count in session.execute(select(OpinionGroup, opinion_count).where(*_reported(round_), *conditions))
     )

@@ -74,7 +74,9 @@ class Comparer(QueueRunner[CompareOpinions]):
 
     def compare(self, round_id: int, *, most: int | None = None) -> int:
         """Compare the new opinions of a round, stopping after about `limit`, and return how many were compared."""
-        in_round, clusters, done = Opinion.consultation_id == round_id, Sets(), 0
+        in_round = Opinion.consultation_id == round_id
+        clusters = Sets()
+        done = 0
         first_ids = select(func.min(Opinion.id)).where(in_round, IN_A_SET).group_by(Opinion.alike).correlate(None)
         cluster_texts = select(Opinion.text, Opinion.alike).where(Opinion.id.in_(first_ids)).order_by(Opinion.id)
         with self._engine.reading() as read:

@@ -43,7 +43,8 @@ def sets(
     session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int, lines: int
 ) -> list[Copies]:
     """Return a page of pending clusters, the largest first, each with at most `lines` distinct texts."""
-    pending, clusters = _waiting(round_, *conditions), []
+    pending = _waiting(round_, *conditions)
+    clusters = []
     query = select(pending).order_by(pending.c.size.desc(), pending.c.newest).offset(skip).limit(limit)
     for label, size, newest, sorted_id in session.execute(query).all():
         if members := unsorted(session, round_, Opinion.alike == label, Opinion.id <= newest, limit=lines):
@@ -79,7 +80,8 @@ def keep_apart(uow: UnitOfWork, round_: Round, *conditions: ColumnElement[bool])
 
 
 def _waiting(round_: Round, *conditions: ColumnElement[bool]) -> Subquery:
-    size, first_sorted_id = func.count().filter(UNSORTED), func.min(Opinion.id).filter(~UNSORTED)
+    size = func.count().filter(UNSORTED)
+    first_sorted_id = func.min(Opinion.id).filter(~UNSORTED)
     query = select(
         Opinion.alike, size.label("size"), func.max(Opinion.id).label("newest"), first_sorted_id.label("sorted")
     )

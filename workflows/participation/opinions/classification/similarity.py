@@ -63,7 +63,8 @@ class Sets:
         return self._labels.setdefault(normalised, nearest)
 
     def _add(self, normalised: str, ngrams: list[int], label: str) -> None:
-        self._texts[label], self._labels[normalised] = normalised, label
+        self._texts[label] = normalised
+        self._labels[normalised] = label
         for ngram in ngrams:
             if len(self._by_run[ngram]) < _COMMON:
                 self._by_run[ngram].append(label)
@@ -86,8 +87,9 @@ def differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     segmented = []
     for text, matches in zip(clean_texts, facts, strict=True):
         codes = _against(clean_texts[0], text)
-        for one in (one for one in matches if fold(one[0]) in differing_facts):
-            codes[one.start() : one.end()] = [FACT] * len(one[0])
+        for match in matches:
+            if fold(match[0]) in differing_facts:
+                codes[match.start() : match.end()] = [FACT] * len(match[0])
         segments = groupby(zip(text, codes, strict=True), key=lambda pair: pair[1])
         segmented.append([("".join(character for character, _code in segment), code) for code, segment in segments])
     return segmented
@@ -101,7 +103,9 @@ def _against(first: str, text: str) -> list[str]:
     from rapidfuzz.distance import Levenshtein
 
     letters = _LETTER.findall(text)
-    starts, codes, done = [0, *accumulate(map(len, letters))], [""] * len(text), 0
+    starts = [0, *accumulate(map(len, letters))]
+    codes = [""] * len(text)
+    done = 0
     for block in Levenshtein.editops(_LETTER.findall(first), letters).as_matching_blocks():
         if block.size >= _CHANCE or block.b == 0 or block.b + block.size == len(letters):
             code = FACT if text.endswith(_BEFORE_A_PLACE, 0, done) and not text.startswith(" ", done) else WORDS

@@ -61,7 +61,8 @@ def undo(uow: UnitOfWork, round_: Round, act_ids: Collection[int]) -> int:
     begin_work(uow, round_)
     query = select(OpinionAct.text, OpinionGroup).join(OpinionGroup, OpinionGroup.id == OpinionAct.group_id)
     query = query.where(OpinionAct.consultation_id == round_.id, OpinionAct.act == "sorted")
-    moved, affected_groups = 0, set()
+    moved = 0
+    affected_groups = set()
     for text, group in uow.session.execute(query.where(OpinionAct.id.in_(act_ids))).all():
         id_ranges = re.findall(r"#(\d+)(?:–(\d+))?", text)
         for ids in in_parts(

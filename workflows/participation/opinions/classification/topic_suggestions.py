@@ -33,7 +33,8 @@ def means_of(session: Session, round_: Round) -> Means:
     texts = select(Opinion.group_id, func.substr(Opinion.text, 1, _OF_A_SAMPLE)).join(chosen, chosen.c.id == Opinion.id)
     remaining_length = _OF_ALL_SAMPLES
     for group_id, text in session.execute(texts.order_by(chosen.c.turn, chosen.c.id.desc())).all():
-        if (remaining_length := remaining_length - len(text)) < 0:
+        remaining_length -= len(text)
+        if remaining_length < 0:
             break
         samples[group_id].append(text)
     return Means(samples)

@@ -40,7 +40,9 @@ class Exported:
 def exported(session: Session, round_: Round) -> Iterator[Exported]:
     """Yield all opinions in order of entry. A released opinion has the text that was released."""
     partner_mask = veil_of(session, round_.document.id)
-    mask_partners, mask_text, mask_answer = cache(partner_mask.over), cache(PUBLIC.mask), cache(PUBLIC_ANSWER.mask)
+    mask_partners = cache(partner_mask.over)
+    mask_text = cache(PUBLIC.mask)
+    mask_answer = cache(PUBLIC_ANSWER.mask)
     query = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
     query = query.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for opinion, group in session.execute(query.execution_options(yield_per=1_000)):

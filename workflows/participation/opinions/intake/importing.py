@@ -89,7 +89,8 @@ class FileLines(list[Line]):
 
 def lines_of(opinion_list: OpinionList, default_way: Way) -> FileLines:
     """Return the rows of a file. `default_way` is the channel for rows that do not name one."""
-    rows, normalise_subject = FileLines(opinion_list.interpretation), cache(compared)
+    rows = FileLines(opinion_list.interpretation)
+    normalise_subject = cache(compared)
     for source_row in opinion_list.lines:
         day: dt.date | None = source_row.received.first if source_row.received else None
         entry = Heard(
@@ -99,10 +100,8 @@ def lines_of(opinion_list: OpinionList, default_way: Way) -> FileLines:
             sector=source_row.sector or "",
             on_what=tidy(source_row.about),
         )
-        text_hash, cells = (
-            source_row.digest or digest_of(source_row.text),
-            (day, source_row.sector, normalise_subject(source_row.about), source_row.way),
-        )
+        text_hash = source_row.digest or digest_of(source_row.text)
+        cells = (day, source_row.sector, normalise_subject(source_row.about), source_row.way)
         cell_hashes = (hashlib.sha256(f"{text_hash}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
         rows.append(Line(source_row.at, entry, " ".join([text_hash, *cell_hashes]), source_row.mark))
     return rows
@@ -120,14 +119,15 @@ def preview(session: Session, round_: Round, rows: Sequence[Line]) -> list[Propo
         RoundNotOpen: The answers are closed.
     """
     ensure_open(round_)
-    known_indexes, find_subject = _known(session, round_, rows), cache(Subjects(session, round_).find)
+    known_indexes = _known(session, round_, rows)
+    find_subject = cache(Subjects(session, round_).find)
     existing_digests = set(session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_IN)))
     return [
         Proposed(
-            row,
-            Fate.KNOWN if index in known_indexes else _fate(row.heard),
-            find_subject(row.heard.on_what),
-            row.known_by.partition(" ")[0] in existing_digests,
+            line=row,
+            fate=Fate.KNOWN if index in known_indexes else _fate(row.heard),
+            about=find_subject(row.heard.on_what),
+            is_repeated=row.known_by.partition(" ")[0] in existing_digests,
         )
         for index, row in enumerate(rows)
     ]
@@ -222,7 +222,12 @@ def dependencies_of(session: Session, round_: Round, action_id: int) -> Iterator
     """Yield the opinions of an import that have been grouped, answered or published."""
     used = Opinion.group_id.is_not(None) | Opinion.disposition.is_not(None) | (Opinion.public_text != "")
     for opinion in session.scalars(imported_by(round_, action_id).where(IS_IN, used)):
-        use = Use.PUBLISHED if opinion.public_text else Use.ANSWERED if opinion.disposition else Use.GROUPED
+        if opinion.public_text:
+            use = Use.PUBLISHED
+        elif opinion.disposition:
+            use = Use.ANSWERED
+        else:
+            use = Use.GROUPED
         yield Dependency(use, excerpt(round_, opinion))
 
 

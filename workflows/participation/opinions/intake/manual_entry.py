@@ -29,7 +29,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # The values of `Opinion.channel` for opinions that were typed in and that were imported from a list.
-KEYED, LISTED = "keyed", "list"
+KEYED = "keyed"
+LISTED = "list"
 KEYED_WAYS: Final = (Way.PAPER, Way.MEETING, Way.LINE, Way.AGENCY, Way.INVITED)
 _OLDEST: Final = dt.timedelta(days=731)
 
@@ -164,15 +165,18 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, se
         raise OpinionChanged
     if corrected.text != opinion.text:
         regroup(uow.session, round_, None, Opinion.id == opinion.id)
-        opinion.text, opinion.digest, opinion.public_text = corrected.text, digest_of(corrected.text), None
-        opinion.state, opinion.held_for, opinion.alike = corrected.state, corrected.held_for, ""
-    opinion.way, opinion.sector, opinion.speaker, opinion.given_at = (
-        corrected.way,
-        corrected.sector,
-        corrected.speaker,
-        corrected.given_at,
-    )
-    opinion.on_what, opinion.about = corrected.on_what, corrected.about
+        opinion.text = corrected.text
+        opinion.digest = digest_of(corrected.text)
+        opinion.public_text = None
+        opinion.state = corrected.state
+        opinion.held_for = corrected.held_for
+        opinion.alike = ""
+    opinion.way = corrected.way
+    opinion.sector = corrected.sector
+    opinion.speaker = corrected.speaker
+    opinion.given_at = corrected.given_at
+    opinion.on_what = corrected.on_what
+    opinion.about = corrected.about
     note(uow, round_, "corrected", count=1, text=str(opinion.id))
 
 

@@ -76,7 +76,8 @@ def in_parts(ids: Sequence[int]) -> Iterator[Sequence[int]]:
 
 
 def _runs(ids: set[int]) -> Iterator[tuple[int, int]]:
-    firsts, lasts = (sorted(one for one in ids if one + step not in ids) for step in (-1, 1))
+    firsts = sorted(number for number in ids if number - 1 not in ids)
+    lasts = sorted(number for number in ids if number + 1 not in ids)
     return zip(firsts, lasts, strict=True)
 
 

@@ -55,7 +55,9 @@ class Queue:
     """The opinions of a round that meet some conditions. With `apart`, floods are split by text."""
 
     def __init__(self, session: Session, round_: Round, *conditions: ColumnElement[bool], apart: bool = False) -> None:
-        self._session, self._round, self._apart = session, round_, apart
+        self._session = session
+        self._round = round_
+        self._apart = apart
         self._which = and_(Opinion.consultation_id == round_.id, *conditions)
         self._rows = self._keyed()
 
@@ -69,7 +71,8 @@ class Queue:
         With `apart`, the texts with the rarest beginnings come directly after the threats.
         """
         columns = self._rows.c
-        first, since = func.min(columns.id), func.min(columns.given_at)
+        first = func.min(columns.id)
+        since = func.min(columns.given_at)
         query = select(columns.key, first, func.count(), func.count(columns.digest.distinct()), since).group_by(
             columns.key
         )
@@ -81,19 +84,20 @@ class Queue:
         masked_by_id = {opinion.id: masked_row(self._round, opinion) for opinion in by_id.values()}
         return [
             Line(
-                f"{key}:{count}",
-                masked_by_id[first_id],
-                count,
-                wordings,
-                first_received_at,
-                self._unlike(by_id[first_id]) if wordings > 1 else [],
+                tick=f"{key}:{count}",
+                first=masked_by_id[first_id],
+                count=count,
+                wordings=wordings,
+                since=first_received_at,
+                unlike=self._unlike(by_id[first_id]) if wordings > 1 else [],
             )
             for key, first_id, count, wordings, first_received_at in rows
         ]
 
     def ticked(self, ticks: Collection[str]) -> dict[str, list[int]]:
         """Return the opinion IDs of each ticked row that still has the number of opinions that the page showed."""
-        columns, ids_by_key = self._rows.c, defaultdict(list)
+        columns = self._rows.c
+        ids_by_key = defaultdict(list)
         query = select(columns.key, columns.id).where(columns.key.in_([tick.partition(":")[0] for tick in ticks]))
         for key, opinion_id in self._session.execute(query.order_by(columns.id)):
             ids_by_key[key].append(opinion_id)

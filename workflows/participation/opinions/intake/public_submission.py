@@ -55,7 +55,8 @@ def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -
         RoundNotOpen: The opinion is late, and its sender has not agreed to the next round.
         IntegrityError: The same form was sent concurrently. A retry finds the other submission.
     """
-    parameters, now = {"code": receipts.hashed(envelope.code), "round": round_.id, "form": new.once}, new.given_at
+    parameters = {"code": receipts.hashed(envelope.code), "round": round_.id, "form": new.once}
+    now = new.given_at
     duplicate = _KNOWN.row(session.connection(), parameters)
     assert duplicate is not None
     if duplicate["was_sent"]:
@@ -67,8 +68,14 @@ def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -
     doubt = Doubt.REPLAYED if duplicate["used"] else envelope.doubt
     verdict = rate_limits.count(session, envelope.source, words=text_key, doubt=doubt, now=now)
     held_for = " ".join(filter(None, [verdict.doubt, *SCREENING.kinds_in(new.text)]))
-    state = OpinionState.NEXT if is_late else OpinionState.HELD if held_for else OpinionState.IN
-    burst, once = verdict.label if verdict.doubt else "", None if doubt else new.once
+    if is_late:
+        state = OpinionState.NEXT
+    elif held_for:
+        state = OpinionState.HELD
+    else:
+        state = OpinionState.IN
+    burst = verdict.label if verdict.doubt else ""
+    once = None if doubt else new.once
     (opinion,) = enter(session, round_, [replace(new, state=state, held_for=held_for, burst=burst, once=once)])
     receipts.issue(session, opinion, envelope.code, counter=None if held_for else verdict.label)
     if envelope.contact:
@@ -120,14 +127,16 @@ def correct(session: Session, round_: Round, opinion: Opinion, text: str, *, mom
     if not may_correct(round_, opinion, moment):
         raise RoundNotOpen(round=round_.key)
     doubts = [doubt for doubt in Doubt if doubt in opinion.held_for.split() and opinion.state != OpinionState.IN]
-    doubts += [Doubt.CORRECTED] if opinion.state == OpinionState.WITHHELD else []
+    if opinion.state == OpinionState.WITHHELD:
+        doubts.append(Doubt.CORRECTED)
     regroup(session, round_, None, Opinion.id == opinion.id)
-    opinion.text, opinion.digest, opinion.alike, opinion.public_text = text, digest_of(text), "", None
-    opinion.held_for, opinion.ground, opinion.ground_note = (
-        " ".join(dict.fromkeys([*doubts, *SCREENING.kinds_in(text)])),
-        "",
-        "",
-    )
+    opinion.text = text
+    opinion.digest = digest_of(text)
+    opinion.alike = ""
+    opinion.public_text = None
+    opinion.held_for = " ".join(dict.fromkeys([*doubts, *SCREENING.kinds_in(text)]))
+    opinion.ground = ""
+    opinion.ground_note = ""
     opinion.burst = opinion.burst if doubts else ""
     if opinion.state != OpinionState.NEXT:
         opinion.state = OpinionState.HELD if opinion.held_for else OpinionState.IN
@@ -144,7 +153,8 @@ def withdraw(session: Session, round_: Round, opinion: Opinion) -> None:
     contacts.forget(session, opinion)
     if not _is_evidence(opinion):
         opinion.text = opinion.digest = opinion.alike = opinion.speaker = opinion.sector = opinion.area = ""
-    opinion.state, opinion.public_text = OpinionState.WITHDRAWN, None
+    opinion.state = OpinionState.WITHDRAWN
+    opinion.public_text = None
 
 
 def _is_evidence(opinion: Opinion) -> bool:

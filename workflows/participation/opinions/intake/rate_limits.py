@@ -65,7 +65,8 @@ class Counted(NamedTuple):
 
 def count(session: Session, source: Source, *, words: str, doubt: Doubt | None, now: dt.datetime) -> Counted:
     """Count an opinion towards the limits for its sender, its text and its network."""
-    connection, day = session.connection(), day_of(now)
+    connection = session.connection()
+    day = day_of(now)
 
     def increment(mark: str) -> tuple[int, str]:
         counter = {

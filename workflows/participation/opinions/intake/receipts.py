@@ -16,7 +16,8 @@ from workflows.plans.models import Opinion
 
 _SIGNS: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _MISREAD: Final = str.maketrans("OIL", "011")
-_LENGTH, _PART = 12, 4
+_LENGTH = 12
+_PART = 4
 _ISSUE: Final = Prepared(insert(Receipt))
 
 

@@ -122,7 +122,8 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
 
     The caller must have checked the preconditions.
     """
-    consultation, diff = round_.consultation, Drafts(session, round_, edition)
+    consultation = round_.consultation
+    diff = Drafts(session, round_, edition)
     for effect in effects_of(session, round_, NEEDS_EFFECT):
         if proof := diff.proof_of(effect):
             effect.proof = written(proof)
@@ -133,10 +134,8 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     session.execute(
         update(OpinionGroup).filter_by(consultation_id=round_.id).where(~HAS_OPINIONS).values(disposition=None)
     )
-    consultation.published_at, consultation.amended_number = (
-        now,
-        edition if edition != consultation.edition_number else None,
-    )
+    consultation.published_at = now
+    consultation.amended_number = edition if edition != consultation.edition_number else None
     session.flush()
     rows = rows_of(session, round_)
     count = sum(row.count for row in rows)
@@ -150,7 +149,8 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
 
 def _observe(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
     """Record an effect that is promised for a later plan as an open remark, and return the remark's ID."""
-    document, group = round_.document, session.get_one(OpinionGroup, effect.group_id)
+    document = round_.document
+    group = session.get_one(OpinionGroup, effect.group_id)
     remark = Observation(
         document_id=document.id,
         unit=document.unit,

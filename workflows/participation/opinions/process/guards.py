@@ -100,9 +100,11 @@ def _ensure_periods_over(session: Session, plan_key: str, now: dt.datetime) -> N
 
 
 def _check(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
-    step, outcome = (event.process_id, event.element_id), text(event.variables, "outcome") or event.outcome
+    step = (event.process_id, event.element_id)
+    outcome = text(event.variables, "outcome") or event.outcome
     if event.element_id in GATED and outcome not in _STAYS:
-        actor, announces = Actor(event.actor, event.capacity), event.element_id == ANNOUNCING
+        actor = Actor(event.actor, event.capacity)
+        announces = event.element_id == ANNOUNCING
         settle_plan(session, event.business_key or "", announces=announces, actor=actor, now=now)
     elif event.element_id == _SIGNING_UNCHANGED and outcome not in _STAYS:
         _ensure_periods_over(session, event.business_key or "", now)

@@ -47,7 +47,8 @@ class ConsultationHandlers:
     """The service task handlers of a consultation."""
 
     def __init__(self, parties: Parties, on_invited: Callable[[Session, Round, dt.datetime], None]) -> None:
-        self._parties, self._on_invited = parties, on_invited
+        self._parties = parties
+        self._on_invited = on_invited
 
     def table(self) -> dict[str, TaskHandler]:
         """Return every handler by the type that diagrams use."""
@@ -82,7 +83,8 @@ class ConsultationHandlers:
     def invite(self, context: HandlerContext) -> Answer:
         """Issue the invitations. Invitees with an inbox in the application can give opinions before the meeting."""
         round_ = _locked(context)
-        consultation, document = round_.consultation, round_.document
+        consultation = round_.consultation
+        document = round_.document
         ensure_once(context, document, partial(has_invited, context.session))
         parties = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
         invited = consultations.invite(
@@ -108,14 +110,16 @@ class ConsultationHandlers:
 
 
 def _keep_opinions(context: HandlerContext) -> Answer:
-    form_answers, party = mapping(context.variables.get("given")), mapping(context.variables.get("participant"))
+    form_answers = mapping(context.variables.get("given"))
+    party = mapping(context.variables.get("participant"))
     keep_written(context.session, _locked(context), form_answers.get("opinions"), party, context.now)
     return None
 
 
 def _keep_minutes(context: HandlerContext) -> Answer:
     """Store the minutes, and return them to the process without their opinions."""
-    round_, minutes = _locked(context), dict(mapping(context.variables.get("minutes")))
+    round_ = _locked(context)
+    minutes = dict(mapping(context.variables.get("minutes")))
     consultations.keep_minutes(context.session, round_.consultation, minutes)
     keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
     variables = {"minutes": minutes}
@@ -135,7 +139,8 @@ def _count_opinions(context: HandlerContext) -> Answer:
 
 
 def _keep_answers(context: HandlerContext) -> Answer:
-    round_, session = _locked(context), context.session
+    round_ = _locked(context)
+    session = context.session
     legacy_answers_form.keep_rows(
         session, round_, context.variables.get("answers"), by=context.actor.id, now=context.now
     )
@@ -149,17 +154,20 @@ def _close_answers(context: HandlerContext) -> Answer:
 
     It must be if an opinion was accepted, the round was held on paper, or a newer draft exists.
     """
-    round_, session = _locked(context), context.session
+    round_ = _locked(context)
+    session = context.session
     with _or_back_to_the_task(context):
         close_answers(session, round_, context.now)
-    counts, consulted_edition = tally(session, round_), round_.consultation.edition_number
+    counts = tally(session, round_)
+    consulted_edition = round_.consultation.edition_number
     was_on_paper = round_.consultation.paper_id is not None  # its opinions are in the minutes, not in the register
     must_amend = bool(counts.taken) or was_on_paper or has_newer_draft(session, round_.document, consulted_edition)
     return {"must_amend": must_amend, "opinion_count": counts.to_account_for}
 
 
 def _publish(context: HandlerContext) -> Answer:
-    round_, edition = _locked(context), number(context.variables, "edition")
+    round_ = _locked(context)
+    edition = number(context.variables, "edition")
     if not goes_unpublished(context.session, round_):
         with _or_back_to_the_task(context):
             publish_answers(context.session, round_, edition, actor=context.actor, now=context.now)
@@ -171,7 +179,9 @@ def _close(context: HandlerContext) -> Answer:
 
     A round with unanswered opinions or unpublished answers stays open and blocks its plan.
     """
-    round_, session, edition = _locked(context), context.session, number(context.variables, "edition")
+    round_ = _locked(context)
+    session = context.session
+    edition = number(context.variables, "edition")
     consultation = round_.consultation
     if not consultation.published_at:  # Published effects are checked against their own edition.
         consultation.amended_number = edition if edition != consultation.edition_number else None
@@ -271,12 +281,10 @@ def keep_spoken(session: Session, round_: Round, opinions: object, now: dt.datet
     for spoken in (_read(row, Way.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")):
         if same_text := earlier.get(spoken.text):
             existing = same_text.pop(0)
-            existing.sector, existing.speaker, existing.on_what, existing.once = (
-                spoken.sector,
-                spoken.speaker,
-                spoken.on_what,
-                None,
-            )
+            existing.sector = spoken.sector
+            existing.speaker = spoken.speaker
+            existing.on_what = spoken.on_what
+            existing.once = None
         else:
             new_opinions.append(spoken)
     enter(session, round_, new_opinions)

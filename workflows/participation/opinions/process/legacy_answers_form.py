@@ -77,7 +77,8 @@ def _named(
 
 
 def _write(opinion: Opinion, group: OpinionGroup, **answer: object) -> None:
-    group.revision, group.passed_to = group.revision + 1, ""
+    group.revision = group.revision + 1
+    group.passed_to = ""
     for name, value in answer.items():
         setattr(opinion, name, value)
         setattr(group, name, value)

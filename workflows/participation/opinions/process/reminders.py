@@ -35,7 +35,9 @@ class Reminder:
     """A job that the worker calls after each poll. The keys of its notifications prevent duplicates."""
 
     def __init__(self, engine: ProcessEngine, days: int, *, is_public: bool) -> None:
-        self._engine, self._days, self._is_public = engine, days, is_public
+        self._engine = engine
+        self._days = days
+        self._is_public = is_public
         self._next: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:
@@ -53,7 +55,8 @@ class Reminder:
     def _of_waiting(self, session: Session, now: dt.datetime) -> Iterator[Notice]:
         ended = func.coalesce(Consultation.published_at, Consultation.closed_at)
         active_conditions = (ended.is_(None) | (ended > now - _LATELY), Document.state.not_in(FINAL_STATES))
-        is_held, today = Opinion.state == OpinionState.HELD, day_of(now)
+        is_held = Opinion.state == OpinionState.HELD
+        today = day_of(now)
         for round_id in session.scalars(select(Consultation.id).join(Document).where(*active_conditions)).all():
             round_ = round_of(session, round_id)
             if not _office_has_opened(session, round_, now):
@@ -71,7 +74,8 @@ class Reminder:
 
 
 def _office_has_opened(session: Session, round_: Round, now: dt.datetime) -> bool:
-    days_off, today = read_calendar(session, areas_or_nation(round_.document.unit)).days_off, day_of(now)
+    days_off = read_calendar(session, areas_or_nation(round_.document.unit)).days_off
+    today = day_of(now)
     return days_off.is_working(today) and now >= days_off.opening(today)
 
 

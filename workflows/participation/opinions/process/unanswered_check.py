@@ -27,7 +27,7 @@ class Tally:
     for_next: int
     unsorted: int  # This and the next four count admitted opinions.
     unanswered: int
-    taken: int
+    taken: int  # accepted in whole or in part
     unreleased: int
     shown: int
     dispositions: Mapping[str | None, int]  # of admitted and held opinions; None counts those without an answer
@@ -68,7 +68,9 @@ def tally(session: Session, round_: Round) -> Tally:
     parts = (func.count().filter(IS_IN, condition).label(name) for name, condition in admitted_conditions.items())
     query = select(*grouping, func.count().label("total"), *parts).where(Opinion.consultation_id == round_.id)
     rows = session.execute(query.group_by(*grouping).order_by(*grouping)).all()
-    states, ways, grounds = Counter[str](), Counter[str](), Counter[str]()
+    states = Counter[str]()
+    ways = Counter[str]()
+    grounds = Counter[str]()
     dispositions = Counter[str | None](dict.fromkeys(Disposition, 0))
     for row in rows:
         states[row.state] += row.total

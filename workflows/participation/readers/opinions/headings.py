@@ -23,9 +23,17 @@ from workflows.participation.readers.opinions.ratings import is_closed_question,
 from workflows.participation.readers.opinions.sender_names import is_full_name
 from workflows.participation.readers.opinions.vocabulary import SECTORS, WAYS
 
-RECEIVED, SECTOR, ABOUT, TEXT, WAY = "received", "sector", "about", "text", "way"
-NUMBER, MARK, COUNT, OTHER = "number", "mark", "count", "other"
-NAME, CONTACT = "name", "contact"
+RECEIVED = "received"
+SECTOR = "sector"
+ABOUT = "about"
+TEXT = "text"
+WAY = "way"
+NUMBER = "number"
+MARK = "mark"
+COUNT = "count"
+OTHER = "other"
+NAME = "name"
+CONTACT = "contact"
 RATING: Final = "rating"
 PLACEHOLDERS: Final = {NAME: NO_NAME, CONTACT: "[ไม่แสดงที่อยู่]"}
 """The placeholders that a stored sheet has in the columns that identify a sender."""
@@ -251,9 +259,8 @@ def _offers_choices(row: Row) -> bool:
     texts = [text for value in row.values if (text := shown(value).strip())]
     is_all_known = all(is_option(text) or text.startswith("อื่น") for text in texts)
     is_distinct = len(set(texts)) == len(texts) and row.values[0] is None
-    return is_all_known and any(
-        len([*filter(matches, texts)]) > 1 for matches in _OPTIONS[: None if is_distinct else 2]
-    )
+    tests = _OPTIONS if is_distinct else _OPTIONS[:2]
+    return is_all_known and any(len([*filter(matches, texts)]) > 1 for matches in tests)
 
 
 def _by_content(table: Table) -> Table:
@@ -264,7 +271,8 @@ def _by_content(table: Table) -> Table:
         column = columns_by_index.get(
             column_index, Column(column_index, "", None, is_hidden=column_index in table.sheet.hidden_columns)
         )
-        field, texts = column.field, _texts(table, column_index)
+        field = column.field
+        texts = _texts(table, column_index)
         is_numeric = _most(texts, lambda text: text.replace(".", "").isdecimal())
         if masked := next((candidate for candidate, mark in PLACEHOLDERS.items() if _most(texts, mark.__eq__)), None):
             field = masked

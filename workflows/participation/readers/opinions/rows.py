@@ -86,7 +86,9 @@ def _personal_kind(text: str) -> str | None:
     """Return the kind of personal data that a text seems to contain, if any."""
     if number := find_number(text):
         return number[0]
-    return NAME if names_somebody(text) else CONTACT if find_addresses(text) else None
+    if names_somebody(text):
+        return NAME
+    return CONTACT if find_addresses(text) else None
 
 
 def is_label(row: Row) -> bool:
@@ -116,18 +118,24 @@ class OpinionReader:
     def __init__(self, table: Table, names: Names, tally: RowTally) -> None:
         dates = table.of_field(RECEIVED)[:1]
         table = with_restored_dates(table, dates, tally.interpreter, Pattern.CLUSTERED)
-        self._table, self._names, self._tally = table, names, tally
-        self._texts, self._ratings = table.of_field(TEXT), table.of_field(RATING)
+        self._table = table
+        self._names = names
+        self._tally = tally
+        self._texts = table.of_field(TEXT)
+        self._ratings = table.of_field(RATING)
         self._columns = {field: indexes[0] for field in (*_BESIDE, MARK, NUMBER) if (indexes := table.of_field(field))}
         self._ticks: dict[str, dict[int, str]] = {}
         for column in table.columns:
             if column.field in TICKED and not column.is_hidden:
                 self._ticks.setdefault(TICKED[column.field], {})[column.at] = column.heading
-        self._merged, self._across = filled_down(table.sheet), across(table.sheet)
+        self._merged = filled_down(table.sheet)
+        self._across = across(table.sheet)
         month_first = month_first_columns(table, dates, tally.interpreter, Pattern.CLUSTERED)
         heading = next((column.heading for column in table.columns if column.at in dates), "")
         self._day = cache(lambda text: _received(with_zone_of(heading, text), month_first=bool(month_first)))
-        self._sector, self._way, self._about = cache(SECTORS.meant), cache(WAYS.meant), cache(names.struck)
+        self._sector = cache(SECTORS.meant)
+        self._way = cache(WAYS.meant)
+        self._about = cache(names.struck)
         parts = {column.at: part[0] for column in table.columns if (part := PART.search(column.heading))}
         self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
         stated = dict(_of_titles(table))
@@ -144,8 +152,11 @@ class OpinionReader:
     def lines(self) -> list[OpinionLine]:
         """Return the opinions from top to bottom."""
         lines: list[OpinionLine] = []
-        sheet, rating_only_rows = self._table.sheet, []
-        first, next_number = None, 0  # the first row of the last opinion, and the row that may continue it
+        sheet = self._table.sheet
+        rating_only_rows = []
+        # the first row of the last opinion, and the row that may continue it
+        first = None
+        next_number = 0
         for row in self._table.rows:
             place = Place(sheet.name, row.number)
             visible = (column for column in range(len(row.values)) if column not in sheet.hidden_columns)
@@ -163,7 +174,8 @@ class OpinionReader:
                 first = None
                 rating_only_rows.append(row.number)
                 self._tally.reject(row)
-            self._is_signed, next_number = False, row.number + 1
+            self._is_signed = False
+            next_number = row.number + 1
         if rating_only_rows:
             numbers = listed([str(number) for number in rating_only_rows])
             self.findings.append(Finding(code=Code.RATINGS_ONLY, sheet=sheet.name, text=numbers))
@@ -174,7 +186,8 @@ class OpinionReader:
         return lines
 
     def _role(self, place: Place, row: Row, cells: Mapping[int, str]) -> RowRole:
-        texts, chosen = list(cells.values()), self._tally.chosen_role(row)
+        texts = list(cells.values())
+        chosen = self._tally.chosen_role(row)
         if chosen is not None:
             if chosen is RowRole.HEADING:
                 self._heading_role(place, cells)
@@ -304,11 +317,9 @@ class OpinionReader:
             for field, field_answers in answers.items()
             if field_answers[1:]
         ]
-        received, sector, way = (
-            self._day(single_answers[RECEIVED]),
-            self._sector(single_answers[SECTOR]),
-            self._way(single_answers[WAY]),
-        )
+        received = self._day(single_answers[RECEIVED])
+        sector = self._sector(single_answers[SECTOR])
+        way = self._way(single_answers[WAY])
         for field, parsed in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):
             if single_answers[field] and parsed is None:
                 quoted = shortened(self._about(single_answers[field]), _QUOTED)
@@ -335,7 +346,8 @@ class OpinionReader:
 
     def _of_columns(self) -> Iterator[Finding]:
         ticks = (index for field, columns in self._ticks.items() if field != RATING for index in columns)
-        table, used = self._table, {*self._texts, *ticks, *self._columns.values()}
+        table = self._table
+        used = {*self._texts, *ticks, *self._columns.values()}
         omitted, findings = columns_left_out(table, used)
         reported = {finding.column for finding in findings if finding.code is Code.PERSONAL_DATA}
         for column in table.columns:

@@ -59,7 +59,9 @@ class Names:
         """Mask each full name, each first name after a title, and the first or last name of the `sender`."""
         if not self._families:
             return text
-        plain, parts, position = mended(text), [], 0
+        plain = mended(text)
+        parts = []
+        position = 0
         lowercase = re.sub("[A-Z]+", lambda match: match[0].lower(), plain)
         for start, end in sorted([*self._places(lowercase), *_own_places(lowercase, sender)]):
             if start >= position:

@@ -15,8 +15,8 @@ class Vocabulary:
     """A set of codes, each with one pattern for its names and one for its keywords. The first match decides."""
 
     def __init__(self, before: str, words: Mapping[str, tuple[str, str]]) -> None:
-        self._names = {code: re.compile(f"(?:{before})*(?:{code}|{said[0]})") for code, said in words.items()}
-        self._signs = {code: re.compile(said[1]) for code, said in words.items()}
+        self._names = {code: re.compile(f"(?:{before})*(?:{code}|{names})") for code, (names, _) in words.items()}
+        self._signs = {code: re.compile(keywords) for code, (_, keywords) in words.items()}
 
     def named(self, text: str) -> str | None:
         """Return a code if the whole text is one of its names."""
