@@ -1,4 +1,4 @@
-"""What the organization area contributes to the engine."""
+"""Declares the commands, scheduled jobs and session listeners of the organization area."""
 
 from __future__ import annotations
 

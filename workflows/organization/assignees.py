@@ -1,4 +1,7 @@
-"""At which units the roles of a diagram are: at the unit of the run, or at the office for which it was started."""
+"""Works out from a diagram which positions do its tasks, and lists the ids of shipped processes.
+
+A task's role can be at the unit of the instance, or at the office for which the instance was started.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +24,11 @@ ACTION_PLAN: Final = "action-plan"
 ACTION_CYCLE: Final = "action-cycle"
 CYCLES: Final = frozenset({"planning-cycle", ACTION_CYCLE})
 PLANNING: Final = frozenset({*_OF_PLANS, *CYCLES, ACTION_PLAN, "consultation", "external-review", "national-review"})
-"""The processes that begin with a cycle, or by each other."""
+"""The processes that a planning cycle starts, or that start each other."""
 PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
 ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
-"""That which begins when they give it opinions to answer."""
+"""The process that begins when the writers of a plan give an office opinions to answer."""
 DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
 FOLLOW_UP_YEAR: Final = "follow-up-year"
@@ -73,7 +76,10 @@ FEATURE_PROCESSES: Final = frozenset(
 """The processes that a feature starts for one of its records, through a binding."""
 BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN, *FEATURE_PROCESSES})
 AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
-"""Provinces and clusters share these processes. The secretariat does the step of a role that only the other has."""
+"""The candidate-group expression for processes that provinces and clusters share.
+
+If the role exists only at the other level, the secretariat does the step.
+"""
 _AT_LEVEL: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
 _NAMED: Final = re.compile(r"\w+@[\w-]+")
 
@@ -85,43 +91,46 @@ def role_at_level(expression: str) -> str:
 
 
 def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
-    """Yield each task with a known role of it and the value that holds its unit: `UNIT` or `OFFICE`."""
+    """Yield each task, a known role that does it, and the variable (`UNIT` or `OFFICE`) with the role's unit."""
     for element in process.elements.values():
-        for role, value in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
+        for role, variable in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
             if find_role(role) is not None and not (process.id in BOTH_LEVELS and role_at_level(_groups(element))):
-                yield element, role, value
+                yield element, role, variable
 
 
 def kinds_of(process: Process) -> dict[str, UnitKind | None]:
-    """Return what kind of unit each of the two values holds in runs of a process; None where it holds none."""
+    """Return the kind of unit that `UNIT` and `OFFICE` hold in a process, or None for an unused variable."""
     if process.id in _OF_PLANS:
         return {UNIT: _OF_PLANS[process.id], OFFICE: None}
-    used = [(value, role_of(role).level) for _element, role, value in roles_at_values(process)]
-    office = next((kind for value, kind in used if value == OFFICE and kind in IN_PROVINCES), None)
-    area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in used), None)
+    variable_kinds = [(variable, role_of(role).level) for _element, role, variable in roles_at_values(process)]
+    office = next((kind for variable, kind in variable_kinds if variable == OFFICE and kind in IN_PROVINCES), None)
+    area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in variable_kinds), None)
     return {UNIT: area, OFFICE: None if process.id in {*PLANNING, *FEATURE_PROCESSES} else office}
 
 
 def runs_for_all_units(process: Process) -> bool:
-    """Tell whether each province, cluster or region has runs of its own, in which its own people work."""
+    """Return whether each province, cluster or region has its own instances, in which its own people work."""
     return process.id in BOTH_LEVELS or kinds_of(process)[UNIT] is not None
 
 
 def fixed_to_a_unit(task: Element) -> bool:
-    """Tell whether a task names a position, other than one of the nation, together with its unit."""
-    roles = (split_group(one)[0] for one in _NAMED.findall(_groups(task)))
+    """Return whether a task names a position at a fixed unit other than the nation."""
+    roles = (split_group(position)[0] for position in _NAMED.findall(_groups(task)))
     return any(find_role(role) is not None and role_of(role).level is not UnitKind.NATION for role in roles)
 
 
 def stands_alone(process: Process) -> bool:
-    """Tell whether people start a process: it is the office's own, needs no plan and has a plain start event."""
+    """Return whether users can start a process directly.
+
+    It must be a custom process that needs no plan and has a plain start event.
+    """
     if process.id in SHIPPED or any(map(_is_work_on_plans, process.elements.values())):
         return False
     return bool(_starts(process))
 
 
 def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:
-    """Return the positions that may get the first task of a run that begins with these values."""
+    """Return the positions that may get the first task of an instance that starts with these variables."""
 
     def following(element_id: str) -> list[str]:
         element = process.elements[element_id]
@@ -131,14 +140,20 @@ def first_positions(process: Process, variables: Mapping[str, object]) -> set[st
             return _starts(process, element_id)
         return [process.flows[flow].target for flow in element.outgoing]
 
-    come_to = (process.elements[one] for one in walk_from(_starts(process), following))
-    return {position for one in come_to if one.user_task is not None for position in _positions(one, variables)}
+    reachable = (process.elements[reached_id] for reached_id in walk_from(_starts(process), following))
+    return {
+        position
+        for element in reachable
+        if element.user_task is not None
+        for position in _positions(element, variables)
+    }
 
 
 def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:
     """Return the positions that choose the optional work of an ad-hoc sub-process: those that do its tasks.
 
-    Where `scope` names none, as when it is over, they are those of all ad-hoc sub-processes of the diagram.
+    If `scope` is not an ad-hoc sub-process, for example because the sub-process has ended, all ad-hoc sub-processes of
+    the diagram count.
     """
     every = [one.id for one in process.elements.values() if one.kind is ElementKind.AD_HOC_SUB_PROCESS]
     tasks = (task for one in ([scope] if scope in every else every) for task in _tasks_in(process, one))
@@ -146,22 +161,23 @@ def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> s
 
 
 def may_have_role(process: Process, scope: str, roles: Collection[str]) -> bool:
-    """Tell by the diagram alone whether one of some roles may do a task of a sub-process."""
+    """Return whether, judging by the diagram alone, any of these roles may do a task of a sub-process."""
     texts = filter(None, map(_groups, _tasks_in(process, scope)))
     return any("@" not in text or any(f"{role}@" in text for role in roles) for text in texts)
 
 
 def _tasks_in(process: Process, scope: str) -> Iterator[Element]:
-    waiting = list(process.children.get(scope, ()))
-    while waiting:
-        element = process.elements[waiting.pop()]
-        waiting += process.children.get(element.id, ())
+    """Yield the user tasks in a scope, including those in nested sub-processes."""
+    pending_ids = list(process.children.get(scope, ()))
+    while pending_ids:
+        element = process.elements[pending_ids.pop()]
+        pending_ids += process.children.get(element.id, ())
         if element.user_task is not None:
             yield element
 
 
 def _positions(task: Element, variables: Mapping[str, object]) -> set[str]:
-    """Return the positions that a task names: written out, at a value of the run, or held by one."""
+    """Return the positions that a task names: literally, as a role at a variable's unit, or in a variable."""
     text = _groups(task)
     held = variables.get(text.strip())
     return {
@@ -177,8 +193,8 @@ def _is_work_on_plans(element: Element) -> bool:
 
 
 def _starts(process: Process, scope: str = "") -> list[str]:
-    inside = (process.elements[child] for child in process.children.get(scope or process.id, ()))
-    return [one.id for one in inside if one.kind is ElementKind.START_EVENT and not one.events]
+    children = (process.elements[child] for child in process.children.get(scope or process.id, ()))
+    return [element.id for element in children if element.kind is ElementKind.START_EVENT and not element.events]
 
 
 def _groups(element: Element) -> str:

@@ -1,4 +1,7 @@
-"""The one policy: who may do which act, on which task; every list shows what this allows and nothing else."""
+"""The central permission policy, which decides who may perform which action on which task.
+
+Every list shows only what this policy allows.
+"""
 
 from __future__ import annotations
 
@@ -17,12 +20,15 @@ from workflows.organization.safeguards.two_person_rule import ALWAYS, FOR_TWO, S
 from workflows.organization.structure.installation_scope import is_own_planner
 
 BESIDE_ADMIN: Final[Mapping[str, str]] = dict.fromkeys(("start", "correlate", "activate", "set_due"), CYCLE_DESK)
-"""Acts that others than the administrator may do wherever they are: opening a cycle, re-issuing its dates."""
+"""Actions that a position besides the administrator may perform everywhere, to open or reschedule a cycle."""
 
 AUDITOR: Final = "auditor"
 
 HEADS: Final = frozenset({"governor", "province_office_head", "cluster_head"})
-"""Roles whose holders say who holds, and who acts in, the positions below them; in their own they may delegate."""
+"""Roles whose holders appoint people to, and issue acting orders for, the positions below them.
+
+They may also delegate their own position.
+"""
 
 _RANKS: Final = (
     ("governor", "cluster_head"),
@@ -31,29 +37,32 @@ _RANKS: Final = (
     ("province_committee", "cluster_committee"),
     ("province_strategy", "cluster_office"),
 )
-"""The roles of those who act for heads, the highest first; all others come after them."""
+"""The roles of heads and their substitutes, from the highest rank down. All other roles rank below these."""
 
 ESCALATES: Final = frozenset({"set_priority", "offer", "escalate"})
-"""What ladders do with a task; a person only as administrator."""
+"""Actions that escalation policies perform on a task. The only people who may perform them are administrators."""
 
 OWN_WORDS: Final = frozenset({"explain", "read_working_copy"})
-"""What nobody above a unit says for it, or reads before it is sent."""
+"""Actions reserved for a unit's own staff. Higher units neither speak for it nor read its unsubmitted work."""
 
 REPAIRS: Final = frozenset({"release", "assign"})
-"""What the administrator may do on the tasks of others: bring one to somebody who may do it, never do it."""
+"""Actions with which an administrator may reassign other people's tasks, without ever doing the tasks."""
 
 
 DOES: Final = frozenset({"claim", "save_draft", "complete"})
-"""What only somebody does who may do the task itself; to give it back is open to whoever has it."""
+"""Actions that need the permission to do the task itself. Releasing is not one: the assignee may release."""
 
 CORRECTS: Final = "correct"
-"""What a body has recorded, anybody corrects who may record for it."""
+"""The action of correcting a body's record. Anybody who may record for the body may perform it."""
 
 Wrote = Callable[[Session, Task, str], bool]
-"""Tells whether somebody has written what they would sign with a task."""
+"""Returns whether a person wrote the content that they would sign with a task."""
 
 FromPaper = Callable[[Session, str], bool]
-"""Tells whether a task has an approved paper record. Its recorder completes it, and nobody changes it afterwards."""
+"""Returns whether a task has an approved paper record.
+
+The person who entered the record completes the task, and nobody changes it afterwards.
+"""
 
 
 class OwnWork(NotAuthorized):
@@ -62,83 +71,92 @@ class OwnWork(NotAuthorized):
     code = "own_work"
 
 
-def who_may(act: str) -> frozenset[str]:
-    """Return the positions that may do an act everywhere, whosever work it is about."""
-    return frozenset({ADMIN, BESIDE_ADMIN.get(act, ADMIN)})
+def who_may(action: str) -> frozenset[str]:
+    """Return the positions that may perform an action on anybody's work."""
+    return frozenset({ADMIN, BESIDE_ADMIN.get(action, ADMIN)})
 
 
-def may(act: str, groups: Collection[str]) -> bool:
-    """Tell whether these positions may do an act everywhere."""
-    return not who_may(act).isdisjoint(groups)
+def may(action: str, groups: Collection[str]) -> bool:
+    """Return whether these positions may perform an action on anybody's work."""
+    return not who_may(action).isdisjoint(groups)
 
 
 def administers(groups: Collection[str]) -> bool:
-    """Tell whether one of these positions is the administrator's: it approves, mends and staffs for all offices."""
+    """Return whether these positions include the administrator, who approves, repairs and staffs for all offices."""
     return ADMIN in groups
 
 
 def is_auditor(groups: Collection[str]) -> bool:
-    """Tell whether one of these positions is an auditor's."""
+    """Return whether one of these positions is an auditor's."""
     return any(split_group(group)[0] == AUDITOR for group in groups)
 
 
 def is_head_of(groups: Collection[str], unit: str) -> bool:
-    """Tell whether one of these positions heads this very unit."""
-    return any(role in HEADS and home == unit for role, home in map(split_group, groups))
+    """Return whether one of these positions heads exactly this unit."""
+    return any(role in HEADS and position_unit == unit for role, position_unit in map(split_group, groups))
 
 
 def appoints_outside(groups: Collection[str], positions: Collection[str]) -> bool:
-    """Tell whether an appointment to some positions leaves the own office; that of an administrator always does."""
-    return administers(groups) or not all(is_head_of(groups, split_group(one)[1]) for one in positions)
+    """Return whether any of `positions` is outside the units that `groups` head. Always true for administrators."""
+    return administers(groups) or not all(is_head_of(groups, split_group(position)[1]) for position in positions)
 
 
-def reaches_own_rank(own: Collection[str], positions: Collection[str]) -> bool:
-    """Tell whether one of some positions ranks as high as the highest that somebody holds, or higher."""
+def reaches_own_rank(held_positions: Collection[str], positions: Collection[str]) -> bool:
+    """Return whether any of `positions` ranks at least as high as the highest position that a person holds."""
 
     def rank(position: str) -> int:
         role = split_group(position)[0]
         return next((place for place, roles in enumerate(_RANKS) if role in roles), len(_RANKS))
 
-    highest = min(map(rank, own), default=len(_RANKS))
+    highest = min(map(rank, held_positions), default=len(_RANKS))
     return any(rank(position) <= highest for position in positions)
 
 
 def orders_outside(groups: Collection[str], positions: Collection[str]) -> bool:
-    """Tell whether acting orders in some positions are the act neither of a holder nor of a superior."""
-    return administers(groups) or any(set(groups).isdisjoint(superiors_of(one)) for one in positions)
+    """Return whether `groups` are neither holder nor superior of one of the positions in an acting order.
+
+    This is always true for administrators.
+    """
+    return administers(groups) or any(set(groups).isdisjoint(superiors_of(position)) for position in positions)
 
 
 def may_read_clocks(groups: Collection[str]) -> bool:
-    """Tell whether these positions read the orders on every due date, whosever work they are about."""
+    """Return whether these positions may read the orders about every due date, on anybody's work."""
     return may("set_due", groups) or is_auditor(groups)
 
 
 def may_choose(groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]) -> bool:
-    """Tell whether these positions may begin or end optional work of a run: whoever does one of its tasks, too."""
+    """Return whether these positions may begin or end optional work. People who do one of its tasks also may."""
     return may("activate", groups) or not choosers(process, element_id, variables).isdisjoint(groups)
 
 
 def is_asked_to_choose(
     groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]
 ) -> bool:
-    """Tell whether optional work waits for these positions: for those of its tasks, else for administrators."""
+    """Return whether optional work waits for these positions to choose.
+
+    It waits for the positions that do its tasks, or for administrators if the tasks name none.
+    """
     return not (choosers(process, element_id, variables) or {ADMIN}).isdisjoint(groups)
 
 
 def can_be_asked_to_choose(groups: Collection[str], process: Process, element_id: str) -> bool:
-    """Tell whether it does so in any run of a version."""
-    return administers(groups) or may_have_role(process, element_id, {split_group(one)[0] for one in groups})
+    """Return whether optional work can wait for these positions in any instance of a process version."""
+    return administers(groups) or may_have_role(process, element_id, {split_group(position)[0] for position in groups})
 
 
 def may_start(groups: Collection[str], process: Process, variables: Mapping[str, object]) -> bool:
-    """Tell whether these positions may start a process: one that stands alone also whoever does its first step."""
+    """Return whether these positions may start a process.
+
+    A standalone process may also be started by the people who do its first step.
+    """
     if may("start", groups):
         return True
     return stands_alone(process) and not first_positions(process, variables).isdisjoint(groups)
 
 
 class Authority:
-    """Answers the engine whether an act may happen (engine.AuthorityPolicy)."""
+    """Decides for the engine whether an action is allowed. Implements `engine.AuthorityPolicy`."""
 
     def __init__(
         self, directory: Directory, *, wrote: Wrote | None = None, from_paper: FromPaper | None = None
@@ -150,17 +168,18 @@ class Authority:
     def check_task(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
     ) -> None:
-        """Check an act on a task.
+        """Check that the actor may perform an action on a task.
 
-        One may do a task in a capacity that is among its candidate groups, or as a candidate by name. Of those, whoever
-        has the task may act on it, the others only while nobody has it, or while whoever has it may do it no longer.
+        A person may do a task if their capacity is among its candidate groups, or if it names them as a candidate.
+        Among these people, the assignee may act on the task. The others may act only while the task has no assignee, or
+        while the assignee is no longer allowed to do it.
 
-        Nobody signs what they wrote, in whatever position.
+        Nobody may sign content that they wrote, in any position.
 
         Raises:
-            TaskAlreadyClaimed: Another person, who may do it, has the task, and the act is to claim it.
-            OwnWork: The actor has written what is signed.
-            NotAuthorized: The actor may not, or the one who would get the task may not do it.
+            TaskAlreadyClaimed: The action is a claim, but the task is assigned to another person who may do it.
+            OwnWork: The actor wrote the content to be signed.
+            NotAuthorized: The actor lacks the permission, or the new assignee may not do the task.
         """
         if actor.id == SYSTEM.id and act != CORRECTS:
             return
@@ -184,11 +203,11 @@ class Authority:
             )
 
     def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
-        """Check an act that is not about a task: deploying, starting, repairing.
+        """Check an action that is not about a task, such as deploying, starting or repairing.
 
         Raises:
-            NotAuthorized: The actor may not.
-            SecondPersonNeeded: They may, but not without another's approval.
+            NotAuthorized: The actor lacks the permission.
+            SecondPersonNeeded: The action needs a second person's approval.
         """
         if actor.id == SYSTEM.id:
             return
@@ -208,7 +227,7 @@ class Authority:
         """Check the start of a process (engine.StartPolicy).
 
         Raises:
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor may not start the process.
         """
         groups = self._directory.groups_of(session, actor, at)
         if process.id in CYCLES and is_own_planner(session, groups):
@@ -219,28 +238,28 @@ class Authority:
     def check_choice(
         self, session: Session, process: Process, instance: Instance, actor: Actor, at: dt.datetime, *, element_id: str
     ) -> None:
-        """Check an act in an ad-hoc sub-process (engine.ChoicePolicy): whoever does one of its tasks may.
+        """Check an action in an ad-hoc sub-process (engine.ChoicePolicy). People who do its tasks are allowed.
 
         Raises:
-            NotAuthorized: The actor may not.
+            NotAuthorized: The actor may not choose the optional work.
         """
         if not may_choose(self._directory.groups_of(session, actor, at), process, element_id, instance.variables):
             self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
-        """Check an act that is about a unit's work but does none of it: to remind of it, to add a remark.
+        """Check an action that concerns a unit's work without doing it, such as a reminder or a remark.
 
-        It is for those who hold a position in the unit, or in the province, cluster, region or nation that it lies in;
-        auditors only look. To say why it is late (`explain`) and to read its working copy are the unit's own.
+        The actor needs a position in the unit, or in the province, cluster, region or nation that contains it. Auditors
+        are read-only. Only the unit's own staff may explain a delay (`explain`) or read its working copy.
 
         Raises:
-            NotAuthorized: The actor holds none in this capacity.
+            NotAuthorized: The actor holds no such position in this capacity.
         """
         if actor.id == SYSTEM.id:
             return
-        above = {unit} if act in OWN_WORDS else {*areas_or_nation(unit), cluster_of(unit), unit}
-        held = (split_group(group) for group in self._directory.groups_of(session, actor, at))
-        if not any(home in above and role != AUDITOR for role, home in held):
+        allowed_units = {unit} if act in OWN_WORDS else {*areas_or_nation(unit), cluster_of(unit), unit}
+        roles_and_units = (split_group(group) for group in self._directory.groups_of(session, actor, at))
+        if not any(position_unit in allowed_units and role != AUDITOR for role, position_unit in roles_and_units):
             raise NotAuthorized(
                 f"Expected a position in {unit!r} or above it to {act}, but {actor.id!r} has none in this capacity.",
                 act=act,
@@ -249,10 +268,10 @@ class Authority:
             )
 
     def check_position(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, position: str) -> None:
-        """Check an act that is the work of one position, with or without a task: to write the content of a plan.
+        """Check an action that belongs to one position, with or without a task, such as writing a plan's content.
 
         Raises:
-            NotAuthorized: The actor is not in it in this capacity.
+            NotAuthorized: The actor does not have that position in this capacity.
         """
         if actor.id != SYSTEM.id and position not in self._directory.groups_of(session, actor, at):
             raise NotAuthorized(
@@ -262,83 +281,89 @@ class Authority:
             )
 
     def positions(self, session: Session, actor: Actor, at: dt.datetime) -> frozenset[str]:
-        """Return the positions whose work is somebody's in this capacity, such as the parts of a plan given to them."""
+        """Return the positions whose work, such as assigned parts of a plan, the actor does in this capacity."""
         return self._directory.groups_of(session, actor, at)
 
     def may_staff(
         self, session: Session, position: str, actor: Actor, at: dt.datetime, *, delegating: bool = False
     ) -> bool:
-        """Tell whether somebody may say who holds a position; `delegating`, whether they may let another act in it."""
+        """Return whether the actor may appoint to a position or, if `delegating`, let somebody else act in it."""
         return self.staffing(session, actor, at, delegating=delegating)(position)
 
     def staffing(
         self, session: Session, actor: Actor, at: dt.datetime, *, delegating: bool = False
     ) -> Callable[[str], bool]:
-        """Return what tells of each of many positions whether somebody may say who holds it.
+        """Return a function that checks whether the actor may appoint people to a given position.
 
-        Heads do so for those below them; whoever heads a province or its office also for every office in the province.
-        In their own position only its holders delegate: whoever acts in it by an order cannot pass that on.
+        Heads appoint to the positions below them. The governor and the head of the provincial office also appoint to
+        every office in the province. Only the holders of a position may delegate it: a person who acts in it under an
+        order cannot pass it on.
         """
         groups = self._directory.groups_of(session, actor, at)
         heads = {group for group in groups if split_group(group)[0] in HEADS}
         capacities = capacities_of(session, actor.id, at) if delegating and heads else ()
-        held = heads & {one.position for one in capacities if one.order is None}
+        delegable = heads & {capacity.position for capacity in capacities if capacity.order is None}
 
-        def staffs(position: str) -> bool:
-            return administers(groups) or position in held or not heads.isdisjoint(appointing(position))
+        def may_appoint_to(position: str) -> bool:
+            return administers(groups) or position in delegable or not heads.isdisjoint(appointing(position))
 
-        return staffs
+        return may_appoint_to
 
     def reading(self, session: Session, actor: Actor, at: dt.datetime) -> Callable[[str], bool]:
-        """Return what tells of each of many positions whether somebody reads who was in it, and by which orders.
+        """Return a function that checks whether the actor may read a position's past holders and acting orders.
 
-        Auditors do, whoever staffs it, and whoever is in it in any of their capacities.
+        Auditors may, as may people who appoint to the position or have it in any of their capacities.
         """
-        staffs, audits = self.staffing(session, actor, at), self.audits(session, actor, at)
-        own = self._directory.groups_of(session, Actor(actor.id), at)
-        return lambda position: audits or position in own or staffs(position)
+        may_appoint_to, acts_as_auditor = self.staffing(session, actor, at), self.audits(session, actor, at)
+        own_positions = self._directory.groups_of(session, Actor(actor.id), at)
+        return lambda position: acts_as_auditor or position in own_positions or may_appoint_to(position)
 
     def audits(self, session: Session, actor: Actor, at: dt.datetime) -> bool:
-        """Tell whether somebody acts as auditor: they read who had which authority everywhere, and change none."""
+        """Return whether the actor works as an auditor, who reads all records of authority but changes none."""
         return is_auditor(self._directory.groups_of(session, actor, at))
 
     def heads(self, session: Session, unit: str, actor: Actor, at: dt.datetime) -> bool:
-        """Tell whether somebody heads a unit, or the province in which an office lies; administrators head all."""
+        """Return whether the actor heads a unit or the province that contains it. Administrators head all units."""
         groups = self._directory.groups_of(session, actor, at)
         return administers(groups) or is_head_of(groups, unit) or is_head_of(groups, province_of(unit) or unit)
 
     def _check_doer_or_recorder(
-        self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
+        self, session: Session, action: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
     ) -> None:
+        """Check an action on a task, allowing for paper records.
+
+        A task with an approved paper record can be completed by its recorder, but never reopened or corrected.
+        """
         try:
-            self._check_doer(session, act, task, actor, at, groups=groups)
+            self._check_doer(session, action, task, actor, at, groups=groups)
         except NotAuthorized:
-            if act != "complete" or not self._from_paper(session, task.id):
+            if action != "complete" or not self._from_paper(session, task.id):
                 raise
-        if act in {"reopen", CORRECTS} and self._from_paper(session, task.id):
-            raise _refused(act, actor, task)
+        if action in {"reopen", CORRECTS} and self._from_paper(session, task.id):
+            raise _refused(action, actor, task)
 
     def _check_doer(
-        self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
+        self, session: Session, action: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
     ) -> None:
+        """Check that the actor may do a task, and that no other eligible person has claimed it."""
         if not self._is_candidate(session, task, actor.id, groups, at):
-            raise _refused(act, actor, task)
-        if act in DOES and self._signs_own_work(session, task, actor.id):
-            raise OwnWork(act=act, task_id=task.id)
-        has_it = task.assignee
-        if has_it in (None, actor.id) or act == CORRECTS or not self.may_do(session, task, has_it or "", at):
+            raise _refused(action, actor, task)
+        if action in DOES and self._signs_own_work(session, task, actor.id):
+            raise OwnWork(act=action, task_id=task.id)
+        assignee = task.assignee
+        if assignee in (None, actor.id) or action == CORRECTS or not self.may_do(session, task, assignee or "", at):
             return
-        if act == "claim":
-            raise TaskAlreadyClaimed(task_id=task.id, by=has_it, at=task.claimed_at)
+        if action == "claim":
+            raise TaskAlreadyClaimed(task_id=task.id, by=assignee, at=task.claimed_at)
         raise NotAuthorized(
-            f"Expected {has_it!r}, who has the task, to {act} it, but {actor.id!r} tried.",
-            act=act,
+            f"Expected {assignee!r}, who has the task, to {action} it, but {actor.id!r} tried.",
+            act=action,
             task_id=task.id,
-            assignee=has_it,
+            assignee=assignee,
         )
 
     def may_do(self, session: Session, task: Task, person: str, at: dt.datetime) -> bool:
-        """Tell whether a person may do a task in any of their capacities."""
+        """Return whether a person may do a task in any of their capacities."""
         groups = self._directory.groups_of(session, Actor(person), at)
         return self._is_candidate(session, task, person, groups, at) and not self._signs_own_work(session, task, person)
 
@@ -349,26 +374,26 @@ class Authority:
     def _is_candidate(session: Session, task: Task, person: str, groups: frozenset[str], at: dt.datetime) -> bool:
         if not groups.isdisjoint(task.candidate_groups):
             return True
-        return task.is_offered_to(person, groups) and is_active(session, person, at)  # the diagram names persons
+        return task.is_offered_to(person, groups) and is_active(session, person, at)  # a candidate by name
 
 
 def appointing(position: str) -> tuple[str, ...]:
-    """Return the positions whose holders say who holds a position, beside administrators."""
-    above = [*superiors_of(position), *_heads_around(position)][1:]
-    return tuple(group for group in above if split_group(group)[0] in HEADS)
+    """Return the positions whose holders appoint people to a position, besides administrators."""
+    superiors = [*superiors_of(position), *_heads_around(position)][1:]
+    return tuple(group for group in superiors if split_group(group)[0] in HEADS)
 
 
 def _heads_around(position: str) -> tuple[str, ...]:
-    """Return who heads the province in which an office lies; nobody where the unit is no office in one."""
+    """Return the heads of the province that contains a position's office, or nothing for other kinds of unit."""
     unit = split_group(position)[1]
-    home = province_of(unit)
-    return () if home in {None, unit} else (f"province_office_head@{home}", f"governor@{home}")
+    province = province_of(unit)
+    return () if province in {None, unit} else (f"province_office_head@{province}", f"governor@{province}")
 
 
-def _refused(act: str, actor: Actor, task: Task) -> NotAuthorized:
+def _refused(action: str, actor: Actor, task: Task) -> NotAuthorized:
     return NotAuthorized(
-        f"Expected somebody who may {act} the task, but {actor.id!r} may not in this capacity.",
-        act=act,
+        f"Expected somebody who may {action} the task, but {actor.id!r} may not in this capacity.",
+        act=action,
         task_id=task.id,
         capacity=actor.capacity,
         candidate_groups=task.candidate_groups,

@@ -7,7 +7,7 @@ from typing import Final
 
 
 class Body(StrEnum):
-    """Who decides."""
+    """A committee or authority that makes a formal decision on a plan."""
 
     PROVINCE_COMMITTEE = "province_committee"
     CLUSTER_COMMITTEE = "cluster_committee"
@@ -23,7 +23,7 @@ SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 
 
 class Outcome(StrEnum):
-    """The verbs of resolutions."""
+    """The outcome of a decision on a plan."""
 
     APPROVE = "approve"
     APPROVE_WITH_OBSERVATIONS = "approve_with_observations"
@@ -36,8 +36,8 @@ class Outcome(StrEnum):
     DEFER = "defer"
     REVISE = "revise"
     NO_CHANGE = "no_change"
-    OBJECT = "object"  # a unit asks a body to look at a plan again that it has not approved
-    END = "end"  # a unit lets its plan end that was not approved
+    OBJECT = "object"  # A unit asks a body to reconsider a plan that the body did not approve.
+    END = "end"  # A unit ends its plan after the plan was not approved.
     SIGN = "sign"
-    RECALLED = "recalled"  # a body has taken back what it had recorded, and decides again
-    SKIPPED = "skipped"  # nobody has decided: the plan goes on without that, by a law or rule
+    RECALLED = "recalled"  # A body has withdrawn its recorded decision and decides again.
+    SKIPPED = "skipped"  # A law or rule lets the plan continue without this decision.

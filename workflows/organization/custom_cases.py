@@ -1,4 +1,4 @@
-"""Matters: runs of an installation's own processes, which somebody starts for a unit and under a subject."""
+"""Starts cases, which are instances of an installation's custom processes. A case has a unit and a subject."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ if TYPE_CHECKING:
 
 LONGEST_SUBJECT: Final = 120
 MOST_OFFICES: Final = 2_000  # of one kind in one province
-_LONGEST_UNIT: Final = 120  # subject and unit are the business key
+_LONGEST_UNIT: Final = 120  # The subject and the unit's name form the business key.
 _BETWEEN: Final = " · "
 
 
 @dataclass(frozen=True, slots=True)
 class Matter:
-    """What somebody starts: a process, about what, in which area, and for which office of it."""
+    """A case to start: its process, its subject, its area, and optionally an office in that area."""
 
     process_id: str
     subject: str
@@ -48,7 +48,7 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
     """Return the areas for which somebody in these positions may start a process."""
     if not stands_alone(process):
         return []
-    every: dict[UnitKind, Collection[str]] = {
+    areas_by_kind: dict[UnitKind, Collection[str]] = {
         UnitKind.PROVINCE: provinces(),
         UnitKind.CLUSTER: clusters(),
         UnitKind.REGION: regions(),
@@ -56,7 +56,7 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
     kind, own = kinds_of(process)[UNIT], {split_group(one)[1] for one in groups}
     return [
         area
-        for area in (every[kind] if kind else (NATION,))
+        for area in (areas_by_kind[kind] if kind else (NATION,))
         if any(
             may_start(groups, process, {UNIT: area, OFFICE: office})
             for office in (None, *(one for one in own if province_of(one) == area))
@@ -66,65 +66,74 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
 
 def starters_area(process: Process, groups: Collection[str]) -> str:
     """Return the area of a case whose positions are all fixed: the one where its starter does the first task."""
-    units = (split_group(one)[1] for one in first_positions(process, {}).intersection(groups))
+    units = (split_group(position)[1] for position in first_positions(process, {}).intersection(groups))
     areas = {province_of(unit) or (unit if unit in clusters() or unit in regions() else NATION) for unit in units}
     return areas.pop() if len(areas) == 1 and not any(roles_at_values(process)) else NATION
 
 
 def offices_for(session: Session, process: Process, groups: Collection[str], area: str) -> list[Unit] | None:
-    """Return the offices of an area for which they may; None where the process is about no office."""
+    """Return the offices of an area for which these positions may start a process.
+
+    Return None if the process is not about an office.
+    """
     kind = kinds_of(process)[OFFICE]
     if kind is None:
         return None
-    there = select(Unit).where(Unit.parent == area, Unit.kind == kind, Unit.closed_at.is_(None))
-    offices = session.scalars(there.order_by(Unit.name_order).limit(MOST_OFFICES))
-    return [one for one in offices if may_start(groups, process, {UNIT: area, OFFICE: one.code})]
+    query = select(Unit).where(Unit.parent == area, Unit.kind == kind, Unit.closed_at.is_(None))
+    offices = session.scalars(query.order_by(Unit.name_order).limit(MOST_OFFICES))
+    return [office for office in offices if may_start(groups, process, {UNIT: area, OFFICE: office.code})]
 
 
 def start_matter(
-    uow: UnitOfWork, matter: Matter, *, once: str | None = None, values: Mapping[str, object] | None = None
+    uow: UnitOfWork, new_case: Matter, *, once: str | None = None, values: Mapping[str, object] | None = None
 ) -> Instance:
-    """Start a run with the values that roles read, beside further `values`; the same `once` starts no second one.
+    """Start a case with the variables that its roles need, in addition to `values`.
+
+    A repeated call with the same idempotency key does not start a second case.
 
     Raises:
-        NotAuthorized: The actor may not.
+        NotAuthorized: The actor may not start the process.
     """
-    unit = matter.unit
+    unit = new_case.unit
     if unit == NATION:
-        process = uow.deployments.process(uow.deployments.latest(matter.process_id).id)
+        process = uow.deployments.process(uow.deployments.latest(new_case.process_id).id)
         unit = starters_area(process, Directory().groups_of(uow.session, uow.actor, uow.now))
     area = uow.session.get_one(Unit, unit)
-    whose = uow.session.get_one(Unit, matter.office).name_th if matter.office else area.name_th
-    subject = " ".join(matter.subject.split())
+    unit_name = uow.session.get_one(Unit, new_case.office).name_th if new_case.office else area.name_th
+    subject = " ".join(new_case.subject.split())
     variables: dict[str, object] = {**(values or {}), "matter": subject, UNIT: area.code, "unit_name": area.name_th}
-    if matter.office:
-        variables[OFFICE] = matter.office
+    if new_case.office:
+        variables[OFFICE] = new_case.office
     if area.kind in (UnitKind.PROVINCE, UnitKind.CLUSTER):
-        head, desk = (
+        head, secretariat = (
             ("governor", "province_strategy") if area.kind == UnitKind.PROVINCE else ("cluster_head", "cluster_office")
         )
-        variables |= {"level": area.kind, "convener": group(head, area.code), "secretariat": group(desk, area.code)}
-    return uow.instances.start(matter.process_id, variables, matter_key(subject, whose), idempotency_key=once)
+        variables |= {
+            "level": area.kind,
+            "convener": group(head, area.code),
+            "secretariat": group(secretariat, area.code),
+        }
+    return uow.instances.start(new_case.process_id, variables, matter_key(subject, unit_name), idempotency_key=once)
 
 
-def matter_key(subject: str, whose: str) -> str:
+def matter_key(subject: str, unit_name: str) -> str:
     """Return the business key under which lists show a subject with the name of its unit."""
-    short = whose if len(whose) <= _LONGEST_UNIT else f"{whose[:_LONGEST_UNIT]}…"
-    return f"{subject}{_BETWEEN}{short}"
+    short_name = unit_name if len(unit_name) <= _LONGEST_UNIT else f"{unit_name[:_LONGEST_UNIT]}…"
+    return f"{subject}{_BETWEEN}{short_name}"
 
 
 def is_matter(process_id: str, business_key: str | None) -> bool:
-    """Tell whether a run was started under a subject, or is part of one that was."""
+    """Return whether an instance is a case that was started with a subject, or is part of such a case."""
     return process_id not in PLANNING and read_key(business_key or "") is not None
 
 
 def is_done_by_several(process: Process, step: str) -> bool:
-    """Tell whether a step is done once for each of a list: then a later answer replaces no earlier one."""
+    """Return whether a step runs once per item of a list, so that a later answer does not replace an earlier one."""
     element = process.elements.get(step)
     return element is not None and (element.multi_instance is not None or is_done_by_several(process, element.scope))
 
 
 def read_key(business_key: str) -> tuple[str, str] | None:
-    """Return subject and unit of a matter by its business key; None for the key of anything else."""
-    subject, between, unit = business_key.rpartition(_BETWEEN)
-    return (subject, unit) if between else None
+    """Return the subject and the unit's name from a case's business key, or None for any other key."""
+    subject, separator, unit = business_key.rpartition(_BETWEEN)
+    return (subject, unit) if separator else None

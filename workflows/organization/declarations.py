@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, kw_only=True)
 class Area:
-    """What an area contributes. `listeners` and `scheduled_jobs` are functions, so that each engine has its own.
+    """The contributions of one area.
+
+    `listeners` and `scheduled_jobs` are functions, so that each engine gets its own objects.
 
     An area with shipped processes uses the subclass `workflows.plans.declarations.PlanningArea`.
     """

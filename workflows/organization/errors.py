@@ -1,4 +1,4 @@
-"""What the organisation refuses, and why."""
+"""The errors that the organization area raises."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
-"""The grouping of the 76 provinces into 18 clusters and 6 regions, read from the shipped table; pure, no database.
+"""The grouping of the 76 provinces into 18 clusters and 6 regions, read from a shipped table without a database.
 
-Source: announcement of ก.น.จ. No. 3 of 16 November 2560, kept by the grouping that cabinet agreed on 19 March 2567
-(Royal Decree on Integrated Area-based Administration 2565, sections 33 and 36). Bangkok is no province here. The
-cluster codes are this product's own: no official short ones exist. Which province was in which cluster when is dated
-in the database (`ClusterMembership`); this is what a new database starts with.
+Source: announcement of ก.น.จ. No. 3 of 16 November 2560, retained in the grouping that the Cabinet agreed on 19 March
+2567 (Royal Decree on Integrated Area-based Administration 2565, sections 33 and 36). Bangkok does not count as a
+province. The cluster codes are this product's own, because no official short codes exist. A new database starts with
+this grouping, and then records each province's cluster over time (`ClusterMembership`).
 """
 
 from __future__ import annotations
@@ -18,19 +18,19 @@ from workflows.organization.errors import UnknownUnit
 
 NATION: Final = province_table.NATION
 CAPITAL: Final = "TH-10"
-"""Bangkok makes no plan and is no unit, but offices of the centre stand there, with the nation's days off."""
+"""Bangkok writes no plan and is not a unit. Central offices are located there and use the national holidays."""
 
 
 @dataclass(frozen=True, slots=True)
 class Province:
-    """One line of the table."""
+    """One row of the province table."""
 
     code: str  # ISO 3166-2
     name_th: str
     name_en: str
     cluster: str
     region: str
-    leads: bool  # its governor heads the cluster
+    leads: bool  # whether its governor heads the cluster
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +40,7 @@ class Area:
     code: str
     name_th: str
     name_en: str
-    region: str  # a region's own code
+    region: str  # for a region, its own code
 
 
 @cache
@@ -94,12 +94,12 @@ def areas_of_code(code: str) -> tuple[str, ...]:
     province = province_of(code)
     if province is None:
         raise UnknownUnit(f"Expected the code of a province, cluster or region, but got {code!r}.", unit=code)
-    home = (NATION, provinces()[province].region, province)
-    return home if code == province else (*home, code)
+    province_areas = (NATION, provinces()[province].region, province)
+    return province_areas if code == province else (*province_areas, code)
 
 
 def areas_of_place(code: str) -> tuple[str, ...]:
-    """Return the areas whose days off count at a place: that of a unit, or Bangkok.
+    """Return the areas whose holidays apply at a place, which is a unit or Bangkok.
 
     Raises:
         UnknownUnit: No place has this code.
@@ -108,7 +108,10 @@ def areas_of_place(code: str) -> tuple[str, ...]:
 
 
 def areas_or_nation(code: str) -> tuple[str, ...]:
-    """Return the areas that a unit lies in, for what is no unit the nation: to count days, never for rights."""
+    """Return the areas that contain a unit, or only the nation for an unknown code.
+
+    The fallback is meant for counting days, never for granting permissions.
+    """
     try:
         return areas_of_code(code)
     except UnknownUnit:
@@ -116,7 +119,7 @@ def areas_or_nation(code: str) -> tuple[str, ...]:
 
 
 def province_of(code: str) -> str | None:
-    """Return the province that a province, agency or local government lies in, None for larger areas."""
+    """Return the province of a province, agency or local government, or None for a larger area."""
     parts = code.split("-", 2)
     province = "-".join(parts[:2])
     return province if province in provinces() else None
@@ -124,12 +127,16 @@ def province_of(code: str) -> str | None:
 
 def provinces_around(unit: str) -> list[str]:
     """Return the provinces that a unit lies in or is made of."""
-    own = province_of(unit)
-    return [code for code, one in provinces().items() if code == own or unit in (one.cluster, *areas_of_code(code))]
+    own_province = province_of(unit)
+    return [
+        code
+        for code, province in provinces().items()
+        if code == own_province or unit in (province.cluster, *areas_of_code(code))
+    ]
 
 
 def cluster_of(code: str) -> str | None:
-    """Return the cluster of a province (or of what lies in one) as the shipped table groups it."""
+    """Return the cluster of a province, or of an office in a province, according to the shipped table."""
     if code in clusters():
         return code
     province = province_of(code)

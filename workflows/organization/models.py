@@ -1,4 +1,4 @@
-"""The tables of the organisation (org_*): units, dated membership, positions, people, who holds or acts when."""
+"""The tables of the staff register (org_*): units, cluster membership, positions, people and their terms."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.database.running_command import FromRequest, running_request
 from workflows.organization.name_order import name_order
 
-# As a literal, because a partial index serves only a query that says the same words.
+# These conditions are literal SQL, because a partial index is used only by a query with the same text.
 ENDING = text("settled_at IS NULL AND valid_to IS NOT NULL")
 
 BEGINNING = text("handed_at IS NULL")
@@ -26,14 +26,14 @@ HAS_LEFT = text("left_at IS NOT NULL")
 
 
 class Period:
-    """From a moment up to another, which no longer belongs to it; without end it goes on."""
+    """A period from `valid_from` up to but not including `valid_to`. It is open-ended if `valid_to` is None."""
 
     valid_from: Mapped[Moment]
     valid_to: Mapped[Moment | None]
 
 
 At = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExpression[dt.datetime | None]
-"""A moment, or the place of one in a statement that is made once."""
+"""A moment, or a SQL expression for one, such as a parameter of a prepared statement."""
 
 
 def covers(kind: type[Period], at: At) -> ColumnElement[bool]:
@@ -42,27 +42,27 @@ def covers(kind: type[Period], at: At) -> ColumnElement[bool]:
 
 
 def overlaps(kind: type[Period], start: dt.datetime, end: dt.datetime | None) -> ColumnElement[bool]:
-    """Return the condition that a row's period shares a moment with another; one that never began shares none."""
-    begun = or_(kind.valid_to.is_(None), and_(kind.valid_to > start, kind.valid_to > kind.valid_from))
-    return begun if end is None else and_(begun, kind.valid_from < end)
+    """Return the condition that a row's period overlaps a given period. An empty period overlaps nothing."""
+    lasts_past_start = or_(kind.valid_to.is_(None), and_(kind.valid_to > start, kind.valid_to > kind.valid_from))
+    return lasts_past_start if end is None else and_(lasts_past_start, kind.valid_from < end)
 
 
 class Unit(Base):
-    """The nation, a region, cluster or province, an agency or local government, an organisation that is invited."""
+    """The nation, a region, cluster, province, agency or local government, or an invited organisation."""
 
     __tablename__ = "org_unit"
 
     code: Mapped[Txt] = mapped_column(primary_key=True)  # TH-52, NU1, NORTH, TH, TH-52-PAO
     kind: Mapped[Txt]
-    name_th: Mapped[Txt]  # as written alone: จังหวัดลำปาง
-    name_order: Mapped[Txt]  # offices are sorted by it: see `name_order`
+    name_th: Mapped[Txt]  # the full name, such as จังหวัดลำปาง
+    name_order: Mapped[Txt]  # the sort key; see `name_order`
     name_en: Mapped[Txt]
     parent: Mapped[Txt | None] = mapped_column(ForeignKey("org_unit.code"), index=True)  # listed below its parent
-    sector: Mapped[Txt]  # of a consultation; empty where it is not invited as such
-    owes_data: Mapped[bool]  # to the plan of its province
-    renamed: Mapped[int] = mapped_column(default=0)  # of the nation: how often offices got other names
-    closed_at: Mapped[Moment | None]  # from then on nobody is appointed there, and nobody asks or invites it
-    merged_into: Mapped[Txt | None]  # of a closed duplicate: the office that its name and code mean now
+    sector: Mapped[Txt]  # its sector in consultations; empty if it is not invited as part of one
+    owes_data: Mapped[bool]  # whether it must supply data for its province's plan
+    renamed: Mapped[int] = mapped_column(default=0)  # on the nation's row: how often offices were renamed
+    closed_at: Mapped[Moment | None]  # a closed office gets no appointments, requests or invitations
+    merged_into: Mapped[Txt | None]  # for a closed duplicate: the office that its name and code now refer to
 
     @validates("name_th")
     def _keep_order(self, _key: str, name: str) -> str:
@@ -71,14 +71,14 @@ class Unit(Base):
 
 
 class Term(Period, FromRequest):
-    """The time of a person in a position, whose end somebody may say, also afterwards."""
+    """The period in which a person holds or acts in a position. Its end can be recorded retroactively."""
 
     ended_by: Mapped[Txt | None]
-    ended_at: Mapped[Moment | None]  # when that was written, where it is known
+    ended_at: Mapped[Moment | None]  # when the end was recorded, if known
     end_reason: Mapped[Txt]
-    was_until: Mapped[Moment | None]  # the end that was known before somebody said another one
-    acted_until: Mapped[Moment | None]  # of an end that was written afterwards: until then the person could act
-    settled_at: Mapped[Moment | None]  # when what the person had in this position went back to the others
+    was_until: Mapped[Moment | None]  # the previous end, before somebody changed it
+    acted_until: Mapped[Moment | None]  # for a backdated end: until when the person could actually act
+    settled_at: Mapped[Moment | None]  # when the person's tasks in this position were reassigned
     ended_request_id: Mapped[Ref | None]  # the change request that ended it
 
     @validates("ended_at")
@@ -88,7 +88,7 @@ class Term(Period, FromRequest):
 
 
 class ClusterMembership(Base, Period):
-    """A province in a cluster; the one whose governor heads the cluster leads."""
+    """A province's membership in a cluster. `leads` marks the province whose governor heads the cluster."""
 
     __tablename__ = "org_cluster_membership"
     __table_args__ = (Index("ix_org_cluster_membership_cluster", "cluster"),)
@@ -115,20 +115,20 @@ def _order_of_row(context: DefaultExecutionContext) -> str:
 
 
 class Person(Base):
-    """Somebody who holds or held a position; the id says nothing about them."""
+    """A person who holds or held a position. The id reveals nothing about them."""
 
     __tablename__ = "org_person"
     __table_args__ = (
-        # Who has left, the last one first.
+        # Lists the people who have left, most recent first.
         Index("ix_org_person_left_at", "left_at", sqlite_where=HAS_LEFT, postgresql_where=HAS_LEFT),
         Index("ix_org_person_name_order", "name_order", "id"),  # lists of people, a page at a time
     )
 
     id: Mapped[Txt] = mapped_column(primary_key=True)
     name: Mapped[Txt]  # with title, in Thai
-    name_order: Mapped[Txt] = mapped_column(default=_order_of_row)  # people are sorted by it: see `name_order`
-    email: Mapped[Txt | None] = mapped_column(index=True)  # in small letters; lists find people by it
-    left_at: Mapped[Moment | None]  # from then on they may do nothing, whatever they hold
+    name_order: Mapped[Txt] = mapped_column(default=_order_of_row)  # the sort key; see `name_order`
+    email: Mapped[Txt | None] = mapped_column(index=True)  # lower case; staff imports match people by it
+    left_at: Mapped[Moment | None]  # from then on they have no permissions, whatever positions they hold
 
     @validates("name")
     def _keep_order(self, _key: str, name: str) -> str:
@@ -137,7 +137,7 @@ class Person(Base):
 
 
 class Holding(Base, Term):
-    """A person holds a position; the row stays when it is over."""
+    """An appointment of a person to a position. The row is kept after the appointment ends."""
 
     __tablename__ = "org_holding"
     __table_args__ = (
@@ -152,15 +152,15 @@ class Holding(Base, Term):
     id: Mapped[Key]
     person_id: Mapped[Txt] = mapped_column(ForeignKey("org_person.id"))
     position: Mapped[Txt] = mapped_column(ForeignKey("org_position.code"))
-    replaces: Mapped[Ref | None]  # the holding that it follows: what its person had goes over to this one
-    title: Mapped[Txt]  # of the job, as it was typed: นักวิเคราะห์นโยบายและแผนชำนาญการ; may be empty
+    replaces: Mapped[Ref | None]  # the predecessor's appointment, whose tasks pass to this one
+    title: Mapped[Txt]  # the job title as typed, such as นักวิเคราะห์นโยบายและแผนชำนาญการ; may be empty
     recorded_at: Mapped[Moment]
     recorded_by: Mapped[Txt]
-    welcomed_at: Mapped[Moment | None]  # when the person was told what waits in this position
+    welcomed_at: Mapped[Moment | None]  # when the person was notified of the work waiting in this position
 
 
 class Absence(Base, Period):
-    """A person is away from the office, and a colleague does the work."""
+    """A period in which a person is out of office and a colleague does their work."""
 
     __tablename__ = "org_absence"
     __table_args__ = (
@@ -181,7 +181,10 @@ class Absence(Base, Period):
 
 
 class ActingOrder(Base, Term):
-    """A person acts in a position by order: รักษาราชการแทน (nobody is there) or ปฏิบัติราชการแทน (delegated)."""
+    """An order that lets a person act in another position.
+
+    The person either replaces a missing holder (รักษาราชการแทน) or has delegated authority (ปฏิบัติราชการแทน).
+    """
 
     __tablename__ = "org_acting_order"
     __table_args__ = (
@@ -197,15 +200,15 @@ class ActingOrder(Base, Term):
     position: Mapped[Txt] = mapped_column(ForeignKey("org_position.code"))
     kind: Mapped[Txt]
     number: Mapped[Txt]  # ที่ 2145/2567
-    dated: Mapped[Day | None]  # of an absence, only where somebody gave it
-    absence_id: Mapped[Ref | None] = mapped_column(index=True)  # of who is away, where that is the reason
+    dated: Mapped[Day | None]  # the date of the order; optional for an absence
+    absence_id: Mapped[Ref | None] = mapped_column(index=True)  # the absence that the order covers, if any
     recorded_at: Mapped[Moment]
     recorded_by: Mapped[Txt]
-    welcomed_at: Mapped[Moment | None]  # when the person was told what waits in this position
+    welcomed_at: Mapped[Moment | None]  # when the person was notified of the work waiting in this position
 
 
 class Correction(Base, FromRequest):
-    """An entry of the register was corrected: what stood there before, who changed it, and why."""
+    """A correction to the staff register, with the previous value, the author and the reason."""
 
     __tablename__ = "org_correction"
     __table_args__ = (
@@ -215,25 +218,26 @@ class Correction(Base, FromRequest):
     )
 
     id: Mapped[Key]
-    unit: Mapped[Txt | None] = mapped_column(ForeignKey("org_unit.code"))  # one of these two
+    unit: Mapped[Txt | None] = mapped_column(ForeignKey("org_unit.code"))  # either this or `person_id` is set
     person_id: Mapped[Txt | None] = mapped_column(ForeignKey("org_person.id"))
-    what: Mapped[Txt]  # the column, or see `corrections.FOR_AUDITORS`
+    what: Mapped[Txt]  # the corrected column, or one of `corrections.FOR_AUDITORS`
     before: Mapped[Txt]
-    after: Mapped[Txt | None]  # unknown of what was corrected before this was kept
+    after: Mapped[Txt | None]  # None for corrections that are older than this column
     reason: Mapped[Txt]
     recorded_at: Mapped[Moment]
     recorded_by: Mapped[Txt]
-    by_list: Mapped[bool] = mapped_column(default=False)  # a list of staff said so; what people correct outlives lists
+    # made by a staff import; manual corrections take precedence
+    by_list: Mapped[bool] = mapped_column(default=False)
 
 
 class SecondPersonRule(Base):
-    """For which repairs a second person is asked; the newest row counts, the others are its history."""
+    """The actions that need two-person approval. The newest row applies, and the others are its history."""
 
     __tablename__ = "org_second_person_rule"
 
     id: Mapped[Key]
-    acts: Mapped[Txt]  # separated by blanks
-    known: Mapped[Txt]  # the acts that the rule speaks of; for later ones the product's own holds
+    acts: Mapped[Txt]  # action names, separated by spaces
+    known: Mapped[Txt]  # the actions that the rule covers; actions added later use the product's default
     saved_at: Mapped[Moment]
     saved_by: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -241,15 +245,16 @@ class SecondPersonRule(Base):
 
 
 class SubstituteRule(Base, FromRequest):
-    """Who may act for a role from a moment on; rows are never changed, and the last that has begun counts."""
+    """A rule for who may substitute for a role. Rows are never changed, and the latest that has begun applies."""
 
     __tablename__ = "org_substitute_rule"
-    __table_args__ = (Index("ix_org_substitute_rule_role", "role", "valid_from", "id"),)  # which one counts
+    # finds the current rule
+    __table_args__ = (Index("ix_org_substitute_rule_role", "role", "valid_from", "id"),)
 
     id: Mapped[Key]
     role: Mapped[Txt]
-    office: Mapped[Txt]  # roles of the office, separated by blanks
-    above: Mapped[Txt]  # roles that may where the office has nobody else
+    office: Mapped[Txt]  # eligible roles in the same office, separated by spaces
+    above: Mapped[Txt]  # roles that are eligible if the office has nobody else
     valid_from: Mapped[Moment]
     saved_at: Mapped[Moment]
     saved_by: Mapped[Txt]
@@ -258,16 +263,16 @@ class SubstituteRule(Base, FromRequest):
 
 
 class RoleName(Base):
-    """A name that a role was given; rows are never changed, and the last counts."""
+    """A custom name for a role. Rows are never changed, and the latest applies."""
 
     __tablename__ = "org_role_name"
-    __table_args__ = (Index("ix_org_role_name_role", "role", "id"),)  # the renamings of one
+    __table_args__ = (Index("ix_org_role_name_role", "role", "id"),)  # finds the names of one role
 
     id: Mapped[Key]
     role: Mapped[Txt]
     name_th: Mapped[Txt]
     name_en: Mapped[Txt]
-    title_th: Mapped[Txt]  # what stands before the unit; empty: the name
+    title_th: Mapped[Txt]  # the text before the unit's name; if empty, the role's name is used
     title_en: Mapped[Txt]
     saved_at: Mapped[Moment]
     saved_by: Mapped[Txt]
@@ -276,27 +281,28 @@ class RoleName(Base):
 
 
 class Words(Base):
-    """By what a person or a unit is found: names, addresses and offices, folded as they are searched.
+    """The searchable text of a person or unit: names, email addresses and offices, folded for searching.
 
-    Where the database can, they have an index of their parts of three letters, which the migration makes beside the
-    models: FTS5 on SQLite (`org_words_index`, kept by triggers), pg_trgm on PostgreSQL (`ix_org_words_words`).
+    If the database supports it, the text has a trigram index. The migration creates the index outside the models: FTS5
+    on SQLite (`org_words_index`, maintained by triggers), or pg_trgm on PostgreSQL (`ix_org_words_words`).
     """
 
     __tablename__ = "org_words"
 
     id: Mapped[Key]
-    person_id: Mapped[Txt | None] = mapped_column(ForeignKey("org_person.id"), unique=True)  # one of these two
+    # either this or `unit` is set
+    person_id: Mapped[Txt | None] = mapped_column(ForeignKey("org_person.id"), unique=True)
     unit: Mapped[Txt | None] = mapped_column(ForeignKey("org_unit.code"), unique=True)
     words: Mapped[Txt]
 
 
 def comes_later(at: At) -> ColumnElement[bool]:
-    """Return the condition that somebody will hold a position after a moment, and was not called off."""
+    """Return the condition that an appointment begins after a moment and was not cancelled."""
     return and_(Holding.valid_from > at, or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from))
 
 
 class ScopeChange(Base):
-    """One change of whom the installation serves. The last row counts; without rows it serves the nation."""
+    """A change of the area that the installation serves. The latest row applies, and the default is the nation."""
 
     __tablename__ = "org_scope"
 
@@ -308,7 +314,7 @@ class ScopeChange(Base):
 
 
 class Adoption(Base):
-    """The day on which a province or cluster started to work here. A trigger refuses to change it."""
+    """The day on which a province or cluster started to use this installation. A trigger prevents changes."""
 
     __tablename__ = "org_adoption"
 

@@ -1,4 +1,4 @@
-"""In which order names stand: as in a Thai dictionary, titles left aside, and the same in every database."""
+"""Sorts names as a Thai dictionary does, ignoring titles, with the same result in every database."""
 
 from __future__ import annotations
 
@@ -9,43 +9,44 @@ from typing import Final
 from engine import fold
 from workflows.imports.readers.values.name_titles import split_title
 
-# A vowel that is written before its consonant is read, and sorted, after it: เกษม stands under ก, not behind ฮ.
+# A vowel that is written before its consonant is read and sorted after it: เกษม sorts under ก, not after ฮ.
 _VOWEL_FIRST: Final = re.compile("([เแโใไ])([ก-ฮ])")
 _MARKS: Final = "็่้๊๋์"
-"""Signs that decide only between names that are the same without them."""
+"""Diacritics that affect the order only of names that are otherwise identical."""
 
 _SPACE, _DIGITS, _LATIN, _THAI = 0x01, 0x02, 0x10, 0x30
 _LAST_THAI: Final = 0x5B
-_LONGEST: Final = 100  # signs that decide: an index takes no key of any length
+_LONGEST: Final = 100  # A database index limits the length of its keys.
 
 
 @lru_cache(maxsize=4096)
 def name_order(name: str) -> str:
     """Return a key by which people are sorted.
 
-    It has the signs 0 to 9 and a to f only, which every database sorts alike, whatever its language.
+    The key contains only 0 to 9 and a to f, which every database sorts alike in any locale.
     """
-    said = _VOWEL_FIRST.sub(r"\2\1", fold(split_title(" ".join(name.split()))[1]))[:_LONGEST]
+    sortable_name = _VOWEL_FIRST.sub(r"\2\1", fold(split_title(" ".join(name.split()))[1]))[:_LONGEST]
     letters: list[str] = []
     marks: list[str] = []
-    for sign in said:
-        if sign in _MARKS:
+    for character in sortable_name:
+        if character in _MARKS:
             if marks:
-                marks[-1] = format(_MARKS.index(sign) + 1, "x")
+                marks[-1] = format(_MARKS.index(character) + 1, "x")
             continue
-        letters.append(_code(sign))
+        letters.append(_code(character))
         marks.append("0")
     return f"{''.join(letters)}00{''.join(marks).rstrip('0')}"
 
 
-def _code(sign: str) -> str:
-    place = ord(sign)
-    if sign == " ":
+def _code(character: str) -> str:
+    """Return a hexadecimal code that sorts spaces first, then digits, Latin letters, Thai and all other characters."""
+    code_point = ord(character)
+    if character == " ":
         return f"{_SPACE:02x}"
-    if "0" <= sign <= "9":
-        return f"{_DIGITS + int(sign):02x}"
-    if "a" <= sign <= "z":
-        return f"{_LATIN + place - ord('a'):02x}"
-    if ord("ก") <= place <= ord("ก") - 1 + _LAST_THAI:
-        return f"{_THAI + place - ord('ก'):02x}"
-    return f"f{place:06x}"
+    if "0" <= character <= "9":
+        return f"{_DIGITS + int(character):02x}"
+    if "a" <= character <= "z":
+        return f"{_LATIN + code_point - ord('a'):02x}"
+    if ord("ก") <= code_point <= ord("ก") - 1 + _LAST_THAI:
+        return f"{_THAI + code_point - ord('ก'):02x}"
+    return f"f{code_point:06x}"

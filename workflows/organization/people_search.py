@@ -1,4 +1,4 @@
-"""People to choose from, as many as there are: found by name, position, office or address, the likely ones first."""
+"""Searches people by name, position, office or email address, and lists the most likely choices first."""
 
 from __future__ import annotations
 
@@ -42,11 +42,11 @@ from workflows.organization.search_index import PART, START, Word, as_kept, has_
 from workflows.organization.units import unit_names
 
 INDEX: Final = "org_words_index"
-"""SQLite's index of words, if its library brings FTS5."""
+"""The name of SQLite's full-text index, which exists if the SQLite library includes FTS5."""
 
 INDEX_OF_POSTGRESQL: Final = "ix_org_words_words"
 SHOWN: Final = 12
-_LOOKED_AT: Final = 60  # of those who have the words: some had a position that is over
+_LOOKED_AT: Final = 60  # more than are shown, because some match only by a past position
 _indexed: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
@@ -76,39 +76,39 @@ class Others(StrEnum):
     """Whether people from elsewhere can be chosen."""
 
     NOBODY = "nobody"
-    BY_NAME = "by_name"  # whoever knows the whole name or address finds them, nobody learns of them here
+    BY_NAME = "by_name"  # Found only by their full name or email address, so that the search reveals nobody.
     EVERYBODY = "everybody"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Among:
-    """Who can be chosen, the likely ones before the others."""
+    """Defines which people can be chosen, and which of them are likely choices that are listed first."""
 
     groups: tuple[str, ...] = ()
-    """Likely is who may act in one of these positions."""
+    """People who may act in one of these positions are likely choices."""
     held: tuple[str, ...] = ()
-    """Likely is who holds one of these positions; to act in it for others is not enough."""
+    """People who hold one of these positions are likely choices. An acting order is not enough."""
     persons: tuple[str, ...] = ()
-    """Likely are these persons, as whom a diagram names."""
+    """These people are likely choices, for example because a diagram names them."""
     units: tuple[str, ...] = ()
-    """Likely is who holds a position at one of these units."""
+    """People who hold a position at one of these units are likely choices."""
     areas: tuple[str, ...] = ()
-    """Next comes who holds a position in these provinces, or wherever else offices lie below another."""
+    """People who work in these provinces or other parent units, or in their offices, are listed next."""
     others: Others = Others.NOBODY
     without: tuple[str, ...] = ()
     """Persons who cannot be chosen."""
     left: bool = False
-    """Also those who have left, hold nothing at the moment, or begin later."""
+    """Whether to include people who have left, currently hold no position, or start later."""
 
 
 @dataclass(frozen=True, slots=True)
 class Post:
-    """A position in which somebody is, with the title of the job where it is known."""
+    """A position that a person holds or acts in, with their job title if it is known."""
 
     position: str
     title: str = ""
     acting: ActingKind | None = None
-    """How they act in it, where it is not their own."""
+    """The kind of acting order, or None if the person holds the position."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,14 +120,14 @@ class Candidate:
     email: str
     left_at: dt.datetime | None = None
     order: str = ""
-    """By which they are sorted."""
+    """The sort key of the name."""
     posts: tuple[Post, ...] = ()
-    """What they hold and act in now, the own ones first."""
+    """The person's current positions, with appointments before acting orders."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """Who has the words, the likely ones first; `more` tells whether there are others whom more words would show."""
+    """The matching people, likely choices first. `more` is true if a narrower search would show others."""
 
     people: tuple[Candidate, ...]
     more: bool
@@ -136,124 +136,137 @@ class Found:
 def find_people(
     session: Session, text: str, among: Among, at: dt.datetime, *, limit: int = SHOWN, candidates: int = _LOOKED_AT
 ) -> Found:
-    """Return who can be chosen and has what was typed: parts of name, position, office or address, in any order.
+    """Return the selectable people who match parts of a name, position, office or email address, in any order.
 
-    Before anything is typed those who are near are offered. Each query reads at most `candidates` matches, which are
-    then sorted, so all pages of one list must pass the same number.
+    An empty search returns the likely choices and the people of the given areas. Each query reads at most `candidates`
+    matches, which are then sorted, so all pages of one list must pass the same number.
     """
     words = typed_words(text)
     session.flush()
     connection = session.connection()
-    near, values = _near(among, at, left=among.left and bool(words))
-    tiers = [_having(connection, words, each, values, limit=candidates) for each in near]
-    known_to_all = frozenset(each for tier in tiers for each in tier)
+    tier_queries, values = _near(among, at, left=among.left and bool(words))
+    tiers = [_having(connection, words, query, values, limit=candidates) for query in tier_queries]
+    nearby_ids = frozenset(person_id for tier in tiers for person_id in tier)
     if words and among.others is not Others.NOBODY:
         tiers.append(_having(connection, words, limit=candidates))
-    listed = known_to_all if among.others is Others.BY_NAME else frozenset(each for tier in tiers for each in tier)
-    known = _read(connection, {each for tier in tiers for each in tier}.difference(among.without), among, at)
-    known.sort(key=_order(words, tiers))
-    found: list[Candidate] = []
-    for start in range(0, len(known), 2 * limit):  # most have the words still: few are looked at closely
-        some = _with_posts(connection, known[start : start + 2 * limit], at)
-        found += _fitting(session, some, words, listed=listed)
-        if len(found) > limit:
+    listed = (
+        nearby_ids if among.others is Others.BY_NAME else frozenset(person_id for tier in tiers for person_id in tier)
+    )
+    people = _read(connection, {person_id for tier in tiers for person_id in tier}.difference(among.without), among, at)
+    people.sort(key=_order(words, tiers))
+    matches: list[Candidate] = []
+    # Most candidates still match, so few batches need their positions loaded.
+    for start in range(0, len(people), 2 * limit):
+        batch = _with_posts(connection, people[start : start + 2 * limit], at)
+        matches += _fitting(session, batch, words, listed=listed)
+        if len(matches) > limit:
             break
-    return Found(tuple(found[:limit]), more=len(found) > limit or len(listed) >= candidates)
+    return Found(tuple(matches[:limit]), more=len(matches) > limit or len(listed) >= candidates)
 
 
 def find_choosable(session: Session, person: str, among: Among, at: dt.datetime) -> Candidate | None:
-    """Return a person who was chosen, None where that one cannot be."""
+    """Return the chosen person, or None if that person cannot be chosen."""
     session.flush()
     connection = session.connection()
-    known = _read(connection, {person}.difference(among.without), among, at)
+    people = _read(connection, {person}.difference(among.without), among, at)
     if among.others is Others.NOBODY:
-        near, values = _near(among, at)
-        is_near = or_(false(), *(Person.id.in_(each) for each in near))
-        known = known if connection.scalar(select(Person.id).where(Person.id == person, is_near), values) else []
-    return next(iter(_with_posts(connection, known, at)), None)
+        tier_queries, values = _near(among, at)
+        is_near = or_(false(), *(Person.id.in_(query) for query in tier_queries))
+        people = people if connection.scalar(select(Person.id).where(Person.id == person, is_near), values) else []
+    return next(iter(_with_posts(connection, people, at)), None)
 
 
 def people_called(session: Session, word: str) -> frozenset[str]:
-    """Return all who have a word in their name, whatever their positions are called."""
+    """Return the ids of all people whose name contains a word. Matches in position titles do not count."""
     words = typed_words(mended(word))
-    some = _having(session.connection(), words) if words else []
-    if not some:
+    person_ids = _having(session.connection(), words) if words else []
+    if not person_ids:
         return frozenset()
-    if len(some) < _LOOKED_AT:
-        found = [(row["id"], row["name"]) for row in _PERSONS.rows(session.connection(), set(some))]
-    else:  # the index knows positions too: of a word that many have there, the names themselves are asked
-        has = Person.name.icontains(mended(words[0][-1]), autoescape=True)
-        found = [(row.id, row.name) for row in session.connection().execute(select(Person.id, Person.name).where(has))]
-    return frozenset(person for person, name in found if has_words(words, spaced(*name_words(name))))
+    if len(person_ids) < _LOOKED_AT:
+        ids_and_names = [(row["id"], row["name"]) for row in _PERSONS.rows(session.connection(), set(person_ids))]
+    else:  # The index also covers positions, so for a common word query the names directly.
+        name_matches = Person.name.icontains(mended(words[0][-1]), autoescape=True)
+        ids_and_names = [
+            (row.id, row.name)
+            for row in session.connection().execute(select(Person.id, Person.name).where(name_matches))
+        ]
+    return frozenset(person for person, name in ids_and_names if has_words(words, spaced(*name_words(name))))
 
 
 def _order(words: Sequence[Word], tiers: Sequence[Collection[str]]) -> Callable[[Candidate], tuple[object, ...]]:
-    """Return how people are sorted: the likely ones, those whose name begins with what was typed, by name."""
-    places = {person: place for place, tier in reversed([*enumerate(tiers)]) for person in tier}
+    """Return a sort key that orders by tier, then puts names that begin with the first word first, then by name."""
+    tier_by_person = {person: rank for rank, tier in reversed([*enumerate(tiers)]) for person in tier}
 
-    def order(each: Candidate) -> tuple[object, ...]:
-        begins = words and name_words(each.name)[1].startswith(words[0])
-        return places[each.person], not begins, each.order, each.person
+    def sort_key(candidate: Candidate) -> tuple[object, ...]:
+        is_prefix_match = words and name_words(candidate.name)[1].startswith(words[0])
+        return tier_by_person[candidate.person], not is_prefix_match, candidate.order, candidate.person
 
-    return order
+    return sort_key
 
 
 def _read(connection: Connection, ids: Collection[str], among: Among, at: dt.datetime) -> list[Candidate]:
-    found = (
+    candidates = (
         Candidate(row["id"], row["name"], row["email"] or "", row["left_at"], row["name_order"])
         for row in _PERSONS.rows(connection, ids)
     )
-    return [each for each in found if among.left or each.left_at is None or each.left_at > at]
+    return [candidate for candidate in candidates if among.left or candidate.left_at is None or candidate.left_at > at]
 
 
 def _with_posts(connection: Connection, people: Sequence[Candidate], at: dt.datetime) -> list[Candidate]:
-    """Return people with what they hold and act in at a moment."""
-    ids = [each.person for each in people]
-    posts: dict[str, dict[str, Post]] = {each: {} for each in ids}
+    """Return the candidates with the positions that they hold or act in at a moment."""
+    ids = [candidate.person for candidate in people]
+    posts: dict[str, dict[str, Post]] = {person_id: {} for person_id in ids}
     for row in _HELD.rows(connection, ids, {"at": at}):
         posts[row["person_id"]].setdefault(row["position"], Post(row["position"], row["title"]))
     for row in _ACTED.rows(connection, ids, {"at": at}):
         post = Post(row["position"], acting=signing_kind(row["kind"], row["position"]))
         posts[row["person_id"]].setdefault(row["position"], post)
-    return [replace(each, posts=tuple(posts[each.person].values())) for each in people]
+    return [replace(candidate, posts=tuple(posts[candidate.person].values())) for candidate in people]
 
 
 def _fitting(
     session: Session, people: Sequence[Candidate], words: Sequence[Word], *, listed: Collection[str]
 ) -> Iterator[Candidate]:
-    """Yield those who have the words today; of who is not listed the words must be the whole name or address."""
-    said = position_words(session, {post.position for each in people for post in each.posts})
+    """Yield the people whose current details match the words.
+
+    A person who is not in `listed` matches only by their full name or email address, and the address is hidden.
+    """
+    position_texts = position_words(session, {post.position for candidate in people for post in candidate.posts})
     typed = {form for word in words for form in word}
-    for each in people:
-        title, name = name_words(each.name)
-        email = fold(each.email)
-        if each.person not in listed and not set(name.split()) <= typed and email not in typed:
+    for candidate in people:
+        title, name = name_words(candidate.name)
+        email = fold(candidate.email)
+        if candidate.person not in listed and not set(name.split()) <= typed and email not in typed:
             continue
-        posts = (text for post in each.posts for text in (fold(post.title), said[post.position]))
+        posts = (text for post in candidate.posts for text in (fold(post.title), position_texts[post.position]))
         if has_words(words, spaced(title, name, email, *posts)):
-            yield each if each.person in listed else replace(each, email="")
+            yield candidate if candidate.person in listed else replace(candidate, email="")
 
 
 def position_words(session: Session, positions: Collection[str]) -> Mapping[str, str]:
-    """Return in which words positions are looked for: title, office and province, in both languages."""
+    """Return the searchable text of each position: its title, office and province, in both languages."""
     titles = [position_titles(session, positions, language=language) for language in ("th", "en")]
     offices = {position: split_group(position)[1] for position in positions}
-    homes = {unit: province_of(unit) or unit for unit in offices.values()}
-    names = unit_names(session, {*homes, *homes.values()})
-    said = {
-        position: (*(each[position] for each in titles), *names.get(unit, ()), *names.get(homes[unit], ()))
+    province_by_unit = {unit: province_of(unit) or unit for unit in offices.values()}
+    names = unit_names(session, {*province_by_unit, *province_by_unit.values()})
+    texts_by_position = {
+        position: (
+            *(localized_titles[position] for localized_titles in titles),
+            *names.get(unit, ()),
+            *names.get(province_by_unit[unit], ()),
+        )
         for position, unit in offices.items()
     }
-    return {position: fold(" ".join(texts)) for position, texts in said.items()}
+    return {position: fold(" ".join(texts)) for position, texts in texts_by_position.items()}
 
 
 Near = CompoundSelect[str]
 
 
 def _near(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[Near], Mapping[str, object]]:
-    """Return the questions for those who are likely, and for those of the same areas, with their values.
+    """Return the queries for the likely choices and for the people of the given areas, and their parameters.
 
-    `left`: also those who are there no longer, or not yet.
+    With `left`, the queries also find people who have left or have not started yet.
     """
     values = {
         "persons": among.persons,
@@ -268,27 +281,27 @@ def _near(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[Ne
 
 
 @cache
-def _question(names: tuple[str, ...], *, left: bool) -> Near:
-    """Return the question for those who are near in one of these ways; it is made once, its values come each time."""
-    held = select(Holding.person_id).where(covers(Holding, _AT))
+def _question(criteria: tuple[str, ...], *, left: bool) -> Near:
+    """Return the query for people who meet any of the named criteria. It is built once and takes parameters."""
+    holders = select(Holding.person_id).where(covers(Holding, _AT))
     if left:
         present = aliased(Holding)
-        is_nowhere = ~exists().where(present.person_id == Holding.person_id, covers(present, _AT))
-        held = select(Holding.person_id).where(or_(covers(Holding, _AT), comes_later(_AT), is_nowhere))
-    acted = select(ActingOrder.person_id).where(covers(ActingOrder, _AT))
-    at_units = held.join(Position, Position.code == Holding.position)
+        has_no_position = ~exists().where(present.person_id == Holding.person_id, covers(present, _AT))
+        holders = select(Holding.person_id).where(or_(covers(Holding, _AT), comes_later(_AT), has_no_position))
+    substitutes = select(ActingOrder.person_id).where(covers(ActingOrder, _AT))
+    at_units = holders.join(Position, Position.code == Holding.position)
     persons, positions, groups, units, areas = (
         bindparam(name, expanding=True, type_=Text()) for name in ("persons", "positions", "acted", "units", "areas")
     )
-    ways = {
+    queries = {
         "persons": select(Person.id).where(Person.id.in_(persons)),
-        "positions": held.where(Holding.position.in_(positions)),
-        "acted": acted.where(ActingOrder.position.in_(groups)),
+        "positions": holders.where(Holding.position.in_(positions)),
+        "acted": substitutes.where(ActingOrder.position.in_(groups)),
         "units": at_units.where(Position.unit.in_(units)),
         "areas": at_units.where(Position.unit.in_(areas)),
         "inside": at_units.where(Position.unit.in_(select(Unit.code).where(Unit.parent.in_(areas)))),
     }
-    return union(*(ways[name] for name in names))
+    return union(*(queries[name] for name in criteria))
 
 
 @cache
@@ -305,70 +318,70 @@ def _index_query(limit: int) -> Prepared:
 def _having(
     connection: Connection,
     words: Sequence[Word],
-    near: Near | None = None,
+    tier_query: Near | None = None,
     values: Mapping[str, object] | None = None,
     *,
     limit: int = _LOOKED_AT,
 ) -> list[str]:
-    """Return some who have the words, among those who are near or wherever they are."""
+    """Return up to `limit` people whose indexed text matches the words, within one tier if it is given."""
     roles = tuple(names_at_hand(connection.engine).roles.values())
-    if near is None and connection.dialect.name == "sqlite" and _is_indexed(connection):
+    if tier_query is None and connection.dialect.name == "sqlite" and _is_indexed(connection):
         return _index_query(limit).column(connection, {"words": _phrases(words, roles)})
-    is_there = Words.person_id.in_(near) if near is not None else Words.person_id.is_not(None)
-    wanted = select(Words.person_id).where(is_there, kept_with(words, roles)).limit(limit)
-    return [each for (each,) in connection.execute(wanted, values or {}) if each is not None]
+    in_scope = Words.person_id.in_(tier_query) if tier_query is not None else Words.person_id.is_not(None)
+    query = select(Words.person_id).where(in_scope, kept_with(words, roles)).limit(limit)
+    return [person_id for (person_id,) in connection.execute(query, values or {}) if person_id is not None]
 
 
 Ways = tuple[tuple[str, ...], ...]
-"""In which ways a word may stand in what is kept: in each, all of some parts."""
+"""The alternative forms of a word in the index. A form matches if all of its parts are present."""
 
 
-@lru_cache(maxsize=64)  # each is asked for in several statements
+@lru_cache(maxsize=64)  # Several statements look up the same word.
 def _ways(word: Word, roles: tuple[Role, ...]) -> Ways:
-    """Return how a word may be kept: as it is, or in the title of a position, of which only the code is kept."""
-    found: list[tuple[str, ...]] = [(as_kept(form),) for form in word]
-    for code, before, said in _titles(roles):
-        if has_words([word], said):
-            found.append((code,))
-        found += [
+    """Return the forms of a word in the index: the word itself, or the code of a role whose title matches it."""
+    forms: list[tuple[str, ...]] = [(as_kept(form),) for form in word]
+    for code, title_prefix, title_text in _titles(roles):
+        if has_words([word], title_text):
+            forms.append((code,))
+        forms += [
             (code, *((rest,) if len(rest) >= PART else ()))
-            for start in range(len(before) - PART + 1)
-            if word[0].startswith(before[start:]) and (rest := word[0][len(before) - start :])
+            for start in range(len(title_prefix) - PART + 1)
+            if word[0].startswith(title_prefix[start:]) and (rest := word[0][len(title_prefix) - start :])
         ]
-    return tuple(dict.fromkeys(found))
+    return tuple(dict.fromkeys(forms))
 
 
 @lru_cache(maxsize=4)
 def _titles(roles: tuple[Role, ...]) -> tuple[tuple[str, str, str], ...]:
-    """Return of each title of a role how its code is kept, what stands before the unit, and all but the unit."""
-    found = []
+    """Return for each role title its indexed code, the text before the unit, and all text except the unit."""
+    title_parts = []
     for role in roles:
         for title in {role.title_th or role.name_th, role.title_en or role.name_en}:
             before, _unit, after = fold(title).partition("{unit}")
-            found.append((f"{START}{role.code}@", before, spaced(before, after)))
-    return tuple(found)
+            title_parts.append((f"{START}{role.code}@", before, spaced(before, after)))
+    return tuple(title_parts)
 
 
 def kept_with(words: Iterable[Word], roles: tuple[Role, ...]) -> ColumnElement[bool]:
-    """Return the condition of `Words` that all these words stand there, in whatever way each is kept."""
+    """Return the condition that a `Words` row contains all these words, each in any of its indexed forms."""
 
-    def has(part: str) -> ColumnElement[bool]:
+    def contains(part: str) -> ColumnElement[bool]:
         return Words.words.contains(part, autoescape=True)
 
-    return and_(true(), *(or_(*(and_(*map(has, way)) for way in _ways(word, roles))) for word in words))
+    return and_(true(), *(or_(*(and_(*map(contains, form)) for form in _ways(word, roles))) for word in words))
 
 
 def _phrases(words: Iterable[Word], roles: tuple[Role, ...]) -> str:
-    """Return the words as FTS5 is asked for them; no sign in them is an operator."""
-    ways = (
-        [" AND ".join('"' + part.replace('"', '""') + '"' for part in way) for way in _ways(word, roles)]
+    """Return the FTS5 query for the words. They are quoted, so no character acts as an operator."""
+    forms_per_word = (
+        [" AND ".join('"' + part.replace('"', '""') + '"' for part in form) for form in _ways(word, roles)]
         for word in words
     )
-    return " AND ".join("(" + " OR ".join(f"({way})" for way in each) + ")" for each in ways)
+    return " AND ".join("(" + " OR ".join(f"({form})" for form in forms) + ")" for forms in forms_per_word)
 
 
 def _is_indexed(connection: Connection) -> bool:
-    known = _indexed.get(connection.engine)
-    if known is None:
-        known = _indexed[connection.engine] = inspect(connection).has_table(INDEX)
-    return known
+    has_index = _indexed.get(connection.engine)
+    if has_index is None:
+        has_index = _indexed[connection.engine] = inspect(connection).has_table(INDEX)
+    return has_index

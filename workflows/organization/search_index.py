@@ -1,4 +1,4 @@
-"""By what people and units are found: their words as they are kept, and what was typed as it is compared with them."""
+"""Maintains the search index of people and units, and prepares search text for comparison with it."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from workflows.organization.roles import split_group
 LONGEST: Final = 100
 MOST_WORDS: Final = 8
 PART: Final = 3
-"""Letters that an index finds anywhere; a shorter word is looked for where one begins: two blanks stand there."""
+"""The index finds this many characters anywhere. A shorter search word matches only the start of a word."""
 START: Final = "  "
 _AT_ONCE: Final = 500
-_AT_HAND: Final = 10_000  # names: letter after letter the same people are looked at
+_AT_HAND: Final = 10_000  # Each keystroke of a search examines the same names again.
 _SAID: Final[Mapping[type, tuple[str, ...]]] = {
     Person: ("name", "email"),
     Holding: ("person_id", "position", "title"),
@@ -31,45 +31,45 @@ _SAID: Final[Mapping[type, tuple[str, ...]]] = {
 }
 Item = TypeVar("Item")
 Word = tuple[str, ...]
-"""One word in the forms in which it may stand: as typed, and without the title that was typed with it."""
+"""The forms of one search word: as typed, and without a personal title that was attached to it."""
 
 
 def typed_words(text: str) -> list[Word]:
-    """Return the words that somebody has typed, as they are compared; a title alone says nothing of a name."""
+    """Split search text into folded words. Personal titles are dropped, unless the text has nothing else."""
     parts = text[:LONGEST].split()
-    said = [part for part in parts if split_title(f"{part} ก")[1] != "ก"] or parts
-    forms = (tuple(dict.fromkeys((fold(part), fold(split_title(part)[1])))) for part in said)
+    significant_parts = [part for part in parts if split_title(f"{part} ก")[1] != "ก"] or parts
+    forms = (tuple(dict.fromkeys((fold(part), fold(split_title(part)[1])))) for part in significant_parts)
     return [word for word in forms if word[0]][:MOST_WORDS]
 
 
 @lru_cache(maxsize=_AT_HAND)
 def name_words(name: str) -> tuple[str, str]:
-    """Return the titles before the name of a person as they are written, and the name, both folded."""
+    """Return a person's titles as written, and the rest of their name, both folded."""
     name = " ".join(name.split())
     rest = split_title(name)[1]
     return fold(name[: len(name) - len(rest)]), fold(rest)
 
 
 def spaced(*texts: str) -> str:
-    """Return folded texts as words are looked for in them: each begins after two blanks."""
+    """Join folded texts in the format of the index, in which two spaces precede each word."""
     return START + START.join(" ".join(texts).split())
 
 
 def as_kept(form: str) -> str:
-    """Return a word as it is looked for in a spaced text: a short one where a word begins, a longer one anywhere."""
+    """Return the substring to look for in index text. A short word must start a word; a longer one need not."""
     return form if len(form) >= PART else START + form
 
 
 def has_words(words: Iterable[Word], text: str) -> bool:
-    """Tell whether a spaced text has all these words."""
+    """Return whether an index text contains all these words."""
     return all(any(as_kept(form) in text for form in word) for word in words)
 
 
 @cache
 def keep_words() -> None:
-    """From now on write anew by what somebody is found, whoever changes the register, and all of a flush at once.
+    """From now on, update the search index after every flush that changes the staff register.
 
-    Who writes rows by statements of their own calls `write_words`.
+    Code that writes rows with its own SQL statements must call `write_words`.
     """
     event.listen(Session, "after_flush", _note)
 
@@ -81,28 +81,28 @@ def _note(session: Session, _flush: UOWTransaction) -> None:
     people |= {row.id for row in rows if isinstance(row, Person)}
     renamed = [unit.code for unit in units if any(get_history(unit, name).deleted for name in ("name_th", "name_en"))]
     if renamed:
-        had = (
+        staff_queries = (
             select(kind.person_id).join(Position, Position.code == kind.position).where(Position.unit.in_(renamed))
             for kind in (Holding, ActingOrder)
         )
-        people |= set(session.connection().scalars(union(*had)))
+        people |= set(session.connection().scalars(union(*staff_queries)))
     if people or units:
         write_words(session.connection(), people=people, units=[unit.code for unit in units])
 
 
 def _is_called_otherwise(row: object) -> bool:
-    """Tell whether a change of a row changes by what somebody is found."""
+    """Return whether any indexed column of a row has changed."""
     return any(
         get_history(row, name).has_changes() for kind, names in _SAID.items() if isinstance(row, kind) for name in names
     )
 
 
 def write_words(connection: Connection, *, people: Collection[str] = (), units: Collection[str] = ()) -> None:
-    """Write by what these are found; what says the same as before stays as it is."""
-    for some in _chunks(sorted(set(units))):
-        _put(connection, Words.unit, some, _of_units)
-    for some in _chunks(sorted(set(people))):
-        _put(connection, Words.person_id, some, _of_people)
+    """Update the search index for these people and units. Unchanged entries are not rewritten."""
+    for batch in _chunks(sorted(set(units))):
+        _put(connection, Words.unit, batch, _of_units)
+    for batch in _chunks(sorted(set(people))):
+        _put(connection, Words.person_id, batch, _of_people)
 
 
 def _of_units(connection: Connection, codes: Sequence[str]) -> Iterator[tuple[str, str]]:
@@ -110,52 +110,56 @@ def _of_units(connection: Connection, codes: Sequence[str]) -> Iterator[tuple[st
 
 
 def _of_people(connection: Connection, ids: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Yield the words of people: name, address, and every position that they have had, by its code, title and unit.
+    """Yield each person's index text: name, email, and the code, job title and unit of every position they had.
 
-    What is over, and what the roles are called today, is told apart by whoever searches.
+    The search itself filters out past positions and applies the current names of roles.
     """
-    had: dict[str, set[tuple[str, str]]] = {}
+    posts_by_person: dict[str, set[tuple[str, str]]] = {}
     for kind, title in ((Holding, Holding.title), (ActingOrder, literal(""))):
-        wanted = select(kind.person_id, kind.position, title).where(kind.person_id.in_(ids))
-        for person, position, job in connection.execute(wanted):
-            had.setdefault(person, set()).add((position, job))
-    units = {split_group(position)[1] for posts in had.values() for position, _title in posts}
+        query = select(kind.person_id, kind.position, title).where(kind.person_id.in_(ids))
+        for person, position, job_title in connection.execute(query):
+            posts_by_person.setdefault(person, set()).add((position, job_title))
+    units = {split_group(position)[1] for posts in posts_by_person.values() for position, _title in posts}
     names = _names(connection, units)
     people = select(Person.id, Person.name, Person.email).where(Person.id.in_(ids))
     for person, name, email in connection.execute(people):
-        posts = sorted(had.get(person, ()))
+        posts = sorted(posts_by_person.get(person, ()))
         offices = dict.fromkeys(names.get(split_group(position)[1], "") for position, _title in posts)
-        said = dict.fromkeys(fold(text) for post in posts for text in post)
-        yield person, spaced(*name_words(name), fold(email or ""), *said, *offices)
+        post_texts = dict.fromkeys(fold(text) for post in posts for text in post)
+        yield person, spaced(*name_words(name), fold(email or ""), *post_texts, *offices)
 
 
 def _names(connection: Connection, units: Collection[str]) -> Mapping[str, str]:
-    """Return units in all that they are called, with the province that they are in."""
-    homes = {unit: province_of(unit) or unit for unit in units}
-    wanted = select(Unit.code, Unit.name_th, Unit.name_en).where(Unit.code.in_({*homes, *homes.values()}))
-    names = {code: fold(f"{thai} {english}") for code, thai, english in connection.execute(wanted)}
+    """Return the folded Thai and English names of each unit and of its province."""
+    province_by_unit = {unit: province_of(unit) or unit for unit in units}
+    query = select(Unit.code, Unit.name_th, Unit.name_en).where(
+        Unit.code.in_({*province_by_unit, *province_by_unit.values()})
+    )
+    names = {code: fold(f"{thai} {english}") for code, thai, english in connection.execute(query)}
     return {
-        unit: " ".join(dict.fromkeys(names[each] for each in (unit, home) if each in names))
-        for unit, home in homes.items()
+        unit: " ".join(dict.fromkeys(names[code] for code in (unit, province) if code in names))
+        for unit, province in province_by_unit.items()
     }
 
 
 def _put(
     connection: Connection,
     key: InstrumentedAttribute[str | None],
-    some: Sequence[str],
+    owners: Sequence[str],
     words_of: Callable[[Connection, Sequence[str]], Iterable[tuple[str, str]]],
 ) -> None:
-    """Write the words of some people or units; who writes them at the same time waits, and then reads what is so."""
-    kept = select(key, Words.words).where(key.in_(some)).with_for_update()
-    known: dict[str | None, str] = {row[0]: row[1] for row in connection.execute(kept)}
-    now = dict(words_of(connection, some))
-    changed = [{"whose": each, "said": said} for each, said in now.items() if known.get(each, said) != said]
+    """Write the index rows of some people or units. Concurrent writers wait, and then read the current data."""
+    query = select(key, Words.words).where(key.in_(owners)).with_for_update()
+    stored_texts: dict[str | None, str] = {row[0]: row[1] for row in connection.execute(query)}
+    new_texts = dict(words_of(connection, owners))
+    changed = [
+        {"whose": owner, "said": text} for owner, text in new_texts.items() if stored_texts.get(owner, text) != text
+    ]
     if changed:
-        anew = update(Words).where(key == bindparam("whose")).values(words=bindparam("said"))
-        connection.execute(anew, changed)
-    if new := [{key.key: each, "words": said} for each, said in now.items() if each not in known]:
-        connection.execute(insert(Words), new)
+        statement = update(Words).where(key == bindparam("whose")).values(words=bindparam("said"))
+        connection.execute(statement, changed)
+    if added := [{key.key: owner, "words": text} for owner, text in new_texts.items() if owner not in stored_texts]:
+        connection.execute(insert(Words), added)
 
 
 def _chunks(items: Sequence[Item]) -> Iterator[Sequence[Item]]:

@@ -18,7 +18,7 @@ from workflows.organization.roles import ADMIN
 from workflows.organization.safeguards.account_status import OPENINGS, RECENT
 
 Written: TypeAlias = tuple[str, dt.datetime | None, int | None]
-"""The writer that a record names, when it was written, and its request id."""
+"""Who wrote a record, when they wrote it, and the id of the request that it came from."""
 _Records: TypeAlias = Sequence[tuple[Written, Collection[str]]]
 
 OF_STAFF: Final = ("appoint", "dismiss", "account_access")
@@ -36,138 +36,164 @@ def authors_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list
 
 
 def enders_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[tuple[str, str]]:
-    """Return the same for the end of each term. Both are empty if nobody has ended it."""
-    ends = [(one.ended_by, one.ended_at, one.ended_request_id) if one.ended_by else ("", None, None) for one in terms]
+    """Return who requested and who approved the end of each term. Both are empty if nobody has ended it."""
+    ends = [
+        (term.ended_by, term.ended_at, term.ended_request_id) if term.ended_by else ("", None, None) for term in terms
+    ]
     return writers_of(session, [(end, OF_STAFF) for end in ends])
 
 
 def changers_of(session: Session, changes: Sequence[Correction]) -> list[tuple[str, str]]:
-    """Return the same for changes of terms."""
-    return writers_of(session, [(written(one), _OF_TERMS) for one in changes])
+    """Return who requested and who approved each change to a term."""
+    return writers_of(session, [(written(change), _OF_TERMS) for change in changes])
 
 
 def capacities_of_changers(session: Session, changes: Sequence[TermChange]) -> list[str]:
     """Return the capacity in which each change was made or requested. It is empty if unknown."""
-    requests = _requests(session, [(written(one.record), _OF_TERMS) for one in changes])
-    return [(request or one).capacity for one, request in zip(changes, requests, strict=True)]
+    requests = _requests(session, [(written(change.record), _OF_TERMS) for change in changes])
+    return [(request or change).capacity for change, request in zip(changes, requests, strict=True)]
 
 
 def writers_of(session: Session, records: _Records) -> list[tuple[str, str]]:
-    """Return the requester and the approver of any records, each given with the actions that can write it."""
+    """Return the requester and the approver of each record.
+
+    `records` pairs the origin of each record with the actions that can write such a record.
+    """
     return [
-        (request.asked_by, request.answered_by or "") if request else (record[0], "")
-        for (record, _acts), request in zip(records, _requests(session, records), strict=True)
+        (request.asked_by, request.answered_by or "") if request else (origin[0], "")
+        for (origin, _actions), request in zip(records, _requests(session, records), strict=True)
     ]
 
 
 def written(row: Holding | ActingOrder | Correction) -> Written:
-    """Return how a row of the staff register names its origin."""
+    """Return who wrote a row of the staff register, when, and under which request."""
     return row.recorded_by, row.recorded_at, row.request_id
 
 
 def written_by(
-    request_id: QueryableAttribute[Any], at: QueryableAttribute[Any], wanted: ColumnElement[bool]
+    request_id: QueryableAttribute[Any], at: QueryableAttribute[Any], request_filter: ColumnElement[bool]
 ) -> ColumnElement[bool]:
-    """Return the condition that a record, given by these two columns, comes from a request that is `wanted`."""
+    """Return the SQL condition that a record comes from a request that matches `request_filter`.
+
+    `request_id` and `at` are the record's columns for its request and its timestamp.
+    """
     return or_(
-        request_id.in_(select(ChangeRequest.id).where(wanted)),
-        at.in_(select(ChangeRequest.answered_at).where(_WITHOUT_IDS, wanted)),
+        request_id.in_(select(ChangeRequest.id).where(request_filter)),
+        at.in_(select(ChangeRequest.answered_at).where(_WITHOUT_IDS, request_filter)),
     )
 
 
 def staffing_requests_at(session: Session, moments: Collection[dt.datetime]) -> set[tuple[str, dt.datetime | None]]:
-    """Return who had a staffing request applied at these moments. Sealed evidence of authority has no request id."""
-    found = select(ChangeRequest.asked_by, ChangeRequest.answered_at).where(
+    """Return the requester and the time of each staffing request applied at one of these moments.
+
+    The lookup is by time because sealed evidence of authority has no request id.
+    """
+    query = select(ChangeRequest.asked_by, ChangeRequest.answered_at).where(
         _APPROVED, ChangeRequest.act.in_(_OF_TERMS), ChangeRequest.answered_at.in_(moments)
     )
-    return {(person, at) for person, at in session.execute(found)} if moments else set()
+    return {(person, at) for person, at in session.execute(query)} if moments else set()
 
 
 def _requests(session: Session, records: _Records) -> list[ChangeRequest | None]:
-    ids = {number for (_writer, _at, number), _acts in records if number is not None}
-    moments = {at for (_writer, at, number), _acts in records if number is None and at is not None}
+    """Return the change request that wrote each record, or None for a record without one."""
+    ids = {request_id for (_writer, _at, request_id), _actions in records if request_id is not None}
+    moments = {at for (_writer, at, request_id), _actions in records if request_id is None and at is not None}
     query = (
         select(ChangeRequest)
         .options(defer(ChangeRequest.payload), defer(ChangeRequest.differences), defer(ChangeRequest.says))
         .where(ChangeRequest.id.in_(ids) | (_WITHOUT_IDS & ChangeRequest.answered_at.in_(moments)))
         .order_by(ChangeRequest.id.desc())
     )
-    found = {one.id: one for one in session.scalars(query)} if ids or moments else {}
+    requests_by_id = {request.id: request for request in session.scalars(query)} if ids or moments else {}
 
-    def find(record: Written, acts: Collection[str]) -> ChangeRequest | None:
-        writer, at, number = record
-        if number is None:
-            old = (one for one in found.values() if not one.kind and one.answered_at == at and one.act in acts)
-            return next((one for one in old if writer in {one.asked_by, one.answered_by}), None)
-        request = found.get(number)
-        return request if request and request.asked_by == writer else None  # the system writes consequences
+    def find_request(origin: Written, actions: Collection[str]) -> ChangeRequest | None:
+        writer, at, request_id = origin
+        if request_id is None:
+            legacy_requests = (
+                candidate
+                for candidate in requests_by_id.values()
+                if not candidate.kind and candidate.answered_at == at and candidate.act in actions
+            )
+            return next(
+                (candidate for candidate in legacy_requests if writer in {candidate.asked_by, candidate.answered_by}),
+                None,
+            )
+        request = requests_by_id.get(request_id)
+        # The system, not the requester, writes the side effects of a request.
+        return request if request and request.asked_by == writer else None
 
-    return [find(*record) for record in records]
+    return [find_request(*record) for record in records]
 
 
 @dataclass(frozen=True, slots=True)
 class Grant:
-    """A way into another person's account that somebody gained without a second approval."""
+    """Access to another person's account that somebody gained without a second approval."""
 
     at: dt.datetime
     by_administrator: bool
 
     def affects(self, moment: dt.datetime) -> bool:
-        """Tell whether it weakens a confirmation. An administrator could wait, so their grants never expire."""
+        """Return whether this access casts doubt on a confirmation made at `moment`.
+
+        An administrator could simply wait, so access that an administrator gained never expires.
+        """
         return self.at <= moment and (self.by_administrator or moment - self.at <= RECENT)
 
 
 def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
-    """Return the acts by which either of two people alone gained a way into the other's account."""
-    holdings = session.scalars(select(Holding).where(Holding.person_id.in_(people)).order_by(Holding.id)).all()
-    registering = _registering(holdings)
-    given = [
+    """Return the occasions on which either of two people, acting alone, gained access to the other's account."""
+    appointments = session.scalars(select(Holding).where(Holding.person_id.in_(people)).order_by(Holding.id)).all()
+    first_appointments = _registering(appointments)
+    access_events = [
         (term.person_id, requester, approver, term.recorded_at)
-        for term, (requester, approver) in zip(registering, authors_of(session, registering), strict=True)
+        for term, (requester, approver) in zip(first_appointments, authors_of(session, first_appointments), strict=True)
     ]
     if (openings := OPENINGS.of(session)) is not None:
         rows = session.execute(openings.where(openings.selected_columns[0].in_(people)))
-        given += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
+        access_events += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
     orders = session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people)))
-    terms: list[Holding | ActingOrder] = [*holdings, *orders]
+    terms: list[Holding | ActingOrder] = [*appointments, *orders]
     administrators = [term for term in terms if term.position == ADMIN]
     return [
         Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrators))
-        for owner, requester, approver, at in given
+        for owner, requester, approver, at in access_events
         if requester in people and requester != owner and approver in {"", requester, owner}
     ]
 
 
-def _registering(holdings: Sequence[Holding]) -> list[Holding]:
+def _registering(appointments: Sequence[Holding]) -> list[Holding]:
     """Return the appointments that added a person, with their email address, to the register.
 
-    That is a person's first appointment, or the next one if the staff list that added them was undone.
-    `holdings` are in the order in which they were recorded.
+    That is a person's first appointment, or the next one if the staff import that added them was undone. `appointments`
+    must be in the order in which they were recorded.
     """
-    found = []
+    first_appointments = []
     registered: set[str] = set()
-    for holding in holdings:
-        if holding.person_id not in registered:
-            found.append(holding)
-        if holding.end_reason != UNDO_REASON:
-            registered.add(holding.person_id)
-    return found
+    for appointment in appointments:
+        if appointment.person_id not in registered:
+            first_appointments.append(appointment)
+        if appointment.end_reason != UNDO_REASON:
+            registered.add(appointment.person_id)
+    return first_appointments
 
 
 def _was_in_force(term: Holding | ActingOrder, moment: dt.datetime) -> bool:
-    """Tell whether the person could act in a term at a moment. A backdated start or end does not change that."""
+    """Return whether the person could act in a term at a moment. A backdated start or end does not change that."""
     end = term.acted_until or term.valid_to
     return max(term.recorded_at, term.valid_from) <= moment and (end is None or moment < end)
 
 
 def lacks_independent_check(
-    session: Session, request: ApprovalRequest, known: dict[frozenset[str], list[Grant]] | None = None
+    session: Session, request: ApprovalRequest, grant_cache: dict[frozenset[str], list[Grant]] | None = None
 ) -> bool:
-    """Tell whether one person could have both recorded and confirmed a request. `known` caches grants for lists."""
+    """Return whether one person could have both recorded and confirmed a request.
+
+    Callers that check a list of requests pass a `grant_cache` to avoid repeated queries.
+    """
     if request.state != RequestState.APPROVED or not request.answered_by or request.answered_at is None:
         return False
-    known = {} if known is None else known
+    grant_cache = {} if grant_cache is None else grant_cache
     people = frozenset({request.asked_by, request.answered_by})
-    if people not in known:
-        known[people] = grants_between(session, people)
-    return any(grant.affects(request.answered_at) for grant in known[people])
+    if people not in grant_cache:
+        grant_cache[people] = grants_between(session, people)
+    return any(grant.affects(request.answered_at) for grant in grant_cache[people])

@@ -18,7 +18,7 @@ def get_change(session: Session, number: int) -> ChangeRequest:
 
 
 def approver_of(session: Session) -> str:
-    """Return the second person of the change that is being applied, or an empty string if there is none."""
+    """Return who approved the change that is being applied, or an empty string if no second person did."""
     if (number := running_request()) is None:
         return ""
     request = get_change(session, number)
@@ -32,11 +32,11 @@ def find_changes(
 
     Args:
         session: The database session.
-        waiting: Only those that nobody has answered.
-        of: Only those that this person has asked for.
+        waiting: Whether to return only requests that nobody has answered.
+        of: If given, only this person's requests are returned.
         text: Words that all occur in the summary, or in the name of an administrator who asked or answered.
-        before: The number of the last one of the page before.
-        limit: How many at most.
+        before: The number of the last request on the previous page.
+        limit: The maximum number of requests to return.
     """
     statement = select(ChangeRequest).order_by(ChangeRequest.id.desc()).limit(limit)
     if waiting:
@@ -46,8 +46,8 @@ def find_changes(
     if before is not None:
         statement = statement.where(ChangeRequest.id < before)
     for word in text.split():
-        named = select(Person.id).join(Holding).where(Holding.position == ADMIN)
-        people = named.where(Person.name.icontains(word, autoescape=True))
-        by = or_(ChangeRequest.asked_by.in_(people), ChangeRequest.answered_by.in_(people))
-        statement = statement.where(or_(ChangeRequest.says.icontains(word, autoescape=True), by))
+        administrators = select(Person.id).join(Holding).where(Holding.position == ADMIN)
+        people = administrators.where(Person.name.icontains(word, autoescape=True))
+        involves_person = or_(ChangeRequest.asked_by.in_(people), ChangeRequest.answered_by.in_(people))
+        statement = statement.where(or_(ChangeRequest.says.icontains(word, autoescape=True), involves_person))
     return list(session.scalars(statement))

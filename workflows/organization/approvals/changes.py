@@ -1,4 +1,4 @@
-"""Applies a change of rules or rights at once, or after a second person has approved its before and after."""
+"""Applies a change of rules or rights, either at once or after a second person has approved it."""
 
 from __future__ import annotations
 
@@ -42,18 +42,20 @@ class DifferencesNotSeen(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Outcome(Generic[Result]):
-    """What became of a command."""
+    """The result of submitting or approving a change command."""
 
     request: ChangeRequest | None  # None if the two-person rule does not concern the change
-    result: Result | None  # None while it waits
+    result: Result | None  # None while the request waits for approval
 
     @property
     def waits(self) -> bool:
-        """Whether a second person still has to approve it."""
+        """Whether a second person still has to approve the change."""
         return self.request is not None and self.request.is_waiting
 
 
 class _Changes(Queue[ChangeRequest]):
+    """The queue of change requests, which administrators answer."""
+
     table, prefix = ChangeRequest, "act"
 
     @override
@@ -67,9 +69,9 @@ _QUEUE: Final = _Changes()
 def submit(
     uow: UnitOfWork, command: ChangeCommand[Result], *, summarize: Callable[[Sequence[Difference]], str] | None = None
 ) -> Outcome[Result]:
-    """Apply a command, or store it if it needs a second person. The same waiting command is stored once.
+    """Apply a command, or store it if it needs a second person. A duplicate of a waiting request is not stored.
 
-    `summarize` writes the text for notifications and search. Without it, they name the kind of the command.
+    `summarize` writes the text for notifications and search. By default that text is the kind of the command.
     """
     if REGISTERED.get(command.kind) is not type(command):
         raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is none.")
@@ -79,43 +81,45 @@ def submit(
         if not action:
             return Outcome(None, _apply(uow, command, None))
         rows = command.differences(uow)
-        stored = _stored(command, rows)
-        request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **stored)
+        columns = _stored(command, rows)
+        request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **columns)
         if mode is Mode.TWO:
-            same = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **stored)
-            return Outcome(uow.session.scalar(same.limit(1)) or _QUEUE.add(uow, request), None)
+            duplicates = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **columns)
+            return Outcome(uow.session.scalar(duplicates.limit(1)) or _QUEUE.add(uow, request), None)
         request.answered_by = uow.actor.id
         _QUEUE.add(uow, request, waits=False)
         return Outcome(request, _apply(uow, command, request.id))
 
 
 def needs_approval(uow: UnitOfWork, command: ChangeCommand[Any]) -> bool:
-    """Check a command, and tell whether it would wait for a second person."""
+    """Check a command, and return whether it would wait for a second person."""
     with as_requester(uow):
         return _decide(uow, command)[1] is Mode.TWO
 
 
-def rehearse(trial: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
-    """Raise whatever applying a command would raise, for the author of a request or else for the actor.
+def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Apply a command in a trial run, so that it raises any error that really applying it would raise.
+
+    The command runs as the author of `request`, or as the actor if there is no request.
 
     Raises:
-        SecondPersonNeeded: The unit of work is not one of `ProcessEngine.trying`, which always rolls back.
+        SecondPersonNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
-    if not trial.is_trial:
+    if not trial_run.is_trial:
         raise SecondPersonNeeded(act=command.kind)
     if not command.needs_rehearsal:
         return
-    with as_requester(trial, request):
-        _apply(trial, command, None)
-    check_administrator_remains(trial.session)
+    with as_requester(trial_run, request):
+        _apply(trial_run, command, None)
+    check_administrator_remains(trial_run.session)
 
 
 def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[Difference]]:
-    """Check a request against the present data, and return its command with the before and after.
+    """Check a request against the current data, and return its command and the differences it would make.
 
     Raises:
         RequesterNotAuthorized: The requester has lost the permission, or their account is closed.
-        RequestOutdated: The before and after is not the one that was requested.
+        RequestOutdated: The differences are no longer the ones that were requested.
     """
     if not can_sign_in(uow.session, [request.asked_by]):
         raise RequesterNotAuthorized(request_id=request.id)
@@ -134,8 +138,8 @@ def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any],
 def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> Outcome[Any]:
     """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise.
 
-    A form from an earlier release has no stored before and after. For it, `seen` must be the `fingerprint` of the rows
-    that `review` returned, or `DifferencesNotSeen` is raised.
+    A form from an earlier release has no stored differences. For such a request, `seen` must be the `fingerprint` of
+    the rows that `review` returned, or `DifferencesNotSeen` is raised.
     """
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
     command, rows = review(uow, request)
@@ -151,7 +155,7 @@ def close(uow: UnitOfWork, number: int, state: RequestState, *, note: str = "") 
 
     Raises:
         RequestNotFound: There is no request with this number.
-        RequestAnswered: It is no longer waiting.
+        RequestAnswered: The request is no longer waiting.
         NotAuthorized: The actor may not give this answer.
     """
     return _QUEUE.close(uow, number, state, note)
@@ -172,7 +176,10 @@ def command_of_change(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[
 
 
 def _decide(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, Mode]:
-    """Check a command, and return the first of its strictest actions."""
+    """Check a command, and return its action with the strictest approval mode, and that mode.
+
+    If several actions are equally strict, the first is returned.
+    """
     command.check(uow)
     command.validate(uow)
     modes = ((action, mode_of(uow.session, action, uow.actor)) for action in command.actions(uow))
@@ -182,15 +189,20 @@ def _decide(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, Mode]:
 def _is_as_requested(
     command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[Difference], today: dt.date
 ) -> bool:
-    requested, asked = read_differences(request.differences), day_of(request.asked_at)
+    """Return whether the current differences match the requested ones, allowing for the days that have passed."""
+    requested, requested_on = read_differences(request.differences), day_of(request.asked_at)
     return len(rows) == len(requested) and all(
         (old.item, old.before, len(old.after)) == (new.item, new.before, len(new.after))
-        and all(now in {was, command.as_of(was, asked, today)} for was, now in zip(old.after, new.after, strict=True))
+        and all(
+            new_value in {old_value, command.as_of(old_value, requested_on, today)}
+            for old_value, new_value in zip(old.after, new.after, strict=True)
+        )
         for old, new in zip(requested, rows, strict=True)
     )
 
 
 def _stored(command: ChangeCommand[Any], rows: Sequence[Difference]) -> dict[str, str]:
+    """Return the column values with which a request stores a command and its differences."""
     return {"kind": command.kind, "payload": payload_of(command), "differences": write_differences(rows)}
 
 

@@ -47,15 +47,17 @@ class Attachment:
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """What a command is about."""
+    """The unit, subject and title of a command's request."""
 
-    unit: str  # its staff read and confirm the request
+    unit: str  # The staff of this unit read and confirm the request.
     subject: str
     title: str
 
 
 class Command(ABC):
-    """A record that a colleague confirms. Subclasses are frozen dataclasses, and their fields are stored.
+    """A command that records work for a colleague to confirm.
+
+    Subclasses are frozen dataclasses, and their fields are stored.
 
     A field that a later release adds needs a default, so that stored requests still load.
     """
@@ -104,7 +106,7 @@ class ChangeCommand(ABC, Generic[Result]):
         """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""
 
     def as_of(self, value: Value, _asked: dt.date, _today: dt.date, /) -> Value:
-        """Return what a requested "after" value may have become by today without outdating the request."""
+        """Return the value that a requested "after" value may have today without making the request outdated."""
         return value
 
     def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:

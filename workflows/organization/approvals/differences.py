@@ -1,4 +1,4 @@
-"""The before and after of a change, in a form that does not depend on the reader's language."""
+"""Describes the values before and after a change, independently of the reader's language."""
 
 from __future__ import annotations
 
@@ -47,13 +47,13 @@ def write_differences(rows: Sequence[Difference]) -> str:
     return json.dumps(list(rows), ensure_ascii=False)
 
 
-def read_differences(written: str) -> list[Difference]:
+def read_differences(encoded: str) -> list[Difference]:
     """Load the rows that `write_differences` wrote."""
-    return [Difference(*(tuple(Value(*value) for value in cell) for cell in row)) for row in json.loads(written)]
+    return [Difference(*(tuple(Value(*value) for value in cell) for cell in row)) for row in json.loads(encoded)]
 
 
 def fingerprint(rows: Sequence[Difference]) -> str:
-    """Return a hash by which an approver states which rows they saw."""
+    """Return a hash that identifies the rows that an approver saw."""
     return hashlib.sha256(write_differences(rows).encode()).hexdigest()
 
 

@@ -70,23 +70,26 @@ def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractCon
 
 
 def _positions(uow: UnitOfWork, actor: Actor) -> frozenset[str]:
-    """Read the register. The groups that the host passes count only if the register has no administrator."""
-    held = Directory().groups_of(uow.session, actor, uow.now)
-    return held if held or administrators(uow.session, uow.now) else actor.groups
+    """Return the actor's positions according to the staff register.
+
+    The groups that the host application passes count only if the register has no administrator.
+    """
+    positions = Directory().groups_of(uow.session, actor, uow.now)
+    return positions if positions or administrators(uow.session, uow.now) else actor.groups
 
 
 class Queue(ABC, Generic[R]):
     """The requests of one table. Administrators answer them, unless a subclass names other people."""
 
     table: type[R]
-    prefix: str  # of the keys of its notifications
+    prefix: str  # The prefix of this queue's notification keys.
 
     @abstractmethod
     def facts(self, uow: UnitOfWork, request: R, /) -> Mapping[str, object]:
-        """Return what notifications say about a request."""
+        """Return the details of a request that its notifications show."""
 
     def approvers(self, session: Session, _request: R, now: dt.datetime, /) -> set[str]:
-        """Return the people who are asked."""
+        """Return the people who are asked to answer a request."""
         return approvers(session, now)
 
     def requesters(self, request: R, /) -> set[str]:
@@ -94,7 +97,7 @@ class Queue(ABC, Generic[R]):
         return {request.asked_by}
 
     def may_answer(self, uow: UnitOfWork, request: R, /) -> bool:
-        """Tell whether the actor may approve or refuse a request."""
+        """Return whether the actor may approve or refuse a request."""
         if request.asked_by == uow.actor.id and not acts_alone(uow.session, uow.actor.id):
             return False
         return administers(_positions(uow, uow.actor))
@@ -115,7 +118,7 @@ class Queue(ABC, Generic[R]):
 
         Raises:
             RequestNotFound: There is no request with this number.
-            RequestAnswered: It is no longer waiting.
+            RequestAnswered: The request is no longer waiting.
             NotAuthorized: The actor may not give this answer.
         """
         session, actor = uow.session, uow.actor
@@ -133,7 +136,7 @@ class Queue(ABC, Generic[R]):
         return request
 
     def close(self, uow: UnitOfWork, number: int, state: RequestState, note: str) -> R:
-        """Give an answer that applies nothing. Raises what `answer` raises."""
+        """Close a request without applying it. Raises the same errors as `answer`."""
         if state in {RequestState.APPROVED, RequestState.WAITING}:
             raise InvalidArgument(f"Expected a state that closes a request without applying it, but got {state}.")
         return self.answer(uow, number, state, note)

@@ -12,13 +12,13 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class RequestState(StrEnum):
-    """What became of a request."""
+    """The state of a request for approval."""
 
     WAITING = "waiting"
-    APPROVED = "approved"  # and applied in the same transaction
+    APPROVED = "approved"  # The command was applied in the same transaction.
     REFUSED = "refused"
-    WITHDRAWN = "withdrawn"  # by the requester
-    OUTDATED = "outdated"  # it could no longer be applied as requested
+    WITHDRAWN = "withdrawn"  # The requester withdrew the request.
+    OUTDATED = "outdated"  # The command could no longer be applied as requested.
 
 
 class Request(Base):
@@ -34,7 +34,7 @@ class Request(Base):
     answered_by: Mapped[Txt | None]  # None also where a paper record needed no second person
     answered_capacity: Mapped[Txt]
     answered_at: Mapped[Moment | None]
-    note: Mapped[Txt]  # why it was refused or is outdated
+    note: Mapped[Txt]  # why the request was refused or is outdated
 
     @property
     def is_waiting(self) -> bool:
@@ -43,7 +43,7 @@ class Request(Base):
 
     @property
     def was_alone(self) -> bool:
-        """Whether the requester applied it without a second person."""
+        """Whether the requester applied the change without a second person."""
         return self.state == RequestState.APPROVED and self.answered_by == self.asked_by
 
 
@@ -52,14 +52,14 @@ class ChangeRequest(Request):
 
     __tablename__ = "second_person_request"
     __table_args__ = (
-        Index("ix_second_person_request_state", "state", "id"),  # what waits, newest first
+        Index("ix_second_person_request_state", "state", "id"),  # lists waiting requests
         Index("ix_second_person_request_answered_at", "answered_at"),  # the audit log by date
     )
 
     act: Mapped[Txt]  # the action of the two-person rule
-    kind: Mapped[Txt]  # of the command; empty where an earlier release stored a form
+    kind: Mapped[Txt]  # the kind of the command; empty if an earlier release stored a form
     payload: Mapped[Txt] = mapped_column("sent")  # JSON: the fields of the command, or that form
-    differences: Mapped[Txt]  # JSON: the before and after
+    differences: Mapped[Txt]  # JSON: the values before and after the change
     says: Mapped[Txt]  # a summary in the requester's language, for search and notifications; line 1 is the title
 
 
@@ -67,14 +67,15 @@ class ApprovalRequest(Request):
     """A command that records work done on paper. The staff of its unit confirm it."""
 
     __tablename__ = "approval_request"
-    __table_args__ = (Index("ix_approval_request_state", "state", "unit", "id"),)  # what waits in a unit
+    # lists a unit's waiting requests
+    __table_args__ = (Index("ix_approval_request_state", "state", "unit", "id"),)
 
     kind: Mapped[Txt]
-    unit: Mapped[Txt] = mapped_column(index=True)  # the list of a unit
+    unit: Mapped[Txt] = mapped_column(index=True)  # indexed to list a unit's requests
     subject: Mapped[Txt] = mapped_column(index=True)  # only one request per subject waits at a time
     title: Mapped[Txt]
     payload: Mapped[Txt]  # JSON: the fields of the command
-    operator: Mapped[Txt]  # the system account that ran a command on the server; empty for pages
+    operator: Mapped[Txt]  # the system account that ran a command on the server; empty for web requests
 
 
 class ApprovalFile(Base):
@@ -87,4 +88,4 @@ class ApprovalFile(Base):
     name: Mapped[Txt]
     media_type: Mapped[Txt]
     size: Mapped[int] = mapped_column(BIG)
-    sha256: Mapped[Txt] = mapped_column(index=True)  # whether any row still needs these bytes
+    sha256: Mapped[Txt] = mapped_column(index=True)  # indexed to check whether a file is still in use

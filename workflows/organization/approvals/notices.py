@@ -1,4 +1,4 @@
-"""Says who is asked to approve, and defines the hooks that notify people of requests."""
+"""Finds who is asked to approve a request, and defines the hooks that notify people of requests."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
 NOT_INDEPENDENT: Final = "not_independent"
-"""The result in a notification to a unit's heads that one person could have recorded and confirmed a request."""
+"""The result code that warns a unit's heads that one person could have both recorded and confirmed a request."""
 
 
 @dataclass(frozen=True, slots=True)
 class RequestNotice:
-    """The news that a request is waiting or has been answered."""
+    """A notification that a request is waiting or has been answered."""
 
-    key: str  # The keys of all notifications about the request begin with it.
+    key: str  # The prefix of the keys of all notifications about the request.
     state: RequestState
     people: Collection[str]
     facts: Mapping[str, object]

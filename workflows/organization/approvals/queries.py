@@ -1,4 +1,4 @@
-"""Finds approval requests, and says who may read and confirm them."""
+"""Finds approval requests, and decides who may read and confirm them."""
 
 from __future__ import annotations
 
@@ -19,9 +19,15 @@ from workflows.organization.roles import ADMIN, group, split_group
 from workflows.organization.structure.installation_scope import planner_of
 
 CONFIRMING_ROLES: Final = (
-    "province_strategy", "province_committee", "province_office_head", "deputy_governor", "governor",
-    "cluster_office", "cluster_committee", "cluster_head",
-)  # fmt: skip
+    "province_strategy",
+    "province_committee",
+    "province_office_head",
+    "deputy_governor",
+    "governor",
+    "cluster_office",
+    "cluster_committee",
+    "cluster_head",
+)
 """The staff of a province or cluster. They confirm each other's requests, and so do administrators."""
 PAGE: Final = 50
 
@@ -32,9 +38,9 @@ def get_request(session: Session, number: int) -> ApprovalRequest:
 
 
 def waiting_for(session: Session, subject: str) -> ApprovalRequest | None:
-    """Return the request about a subject that is waiting, if there is one."""
-    about = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
-    return session.scalar(about.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
+    """Return the waiting request about a subject, if there is one."""
+    query = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
+    return session.scalar(query.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
 
 
 _LATEST_ABOUT: Final = (
@@ -52,12 +58,12 @@ def latest_about(session: Session, subject: str) -> ApprovalRequest | None:
 
 def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFile]:
     """Return the attachments of a request."""
-    attached = select(ApprovalFile).where(ApprovalFile.request_id == request.id)
-    return session.scalars(attached.order_by(ApprovalFile.id)).all()
+    query = select(ApprovalFile).where(ApprovalFile.request_id == request.id)
+    return session.scalars(query.order_by(ApprovalFile.id)).all()
 
 
 def is_from_system(request: ApprovalRequest) -> bool:
-    """Tell whether a request is a draft that another system submitted."""
+    """Return whether a request is a draft that another system submitted."""
     return request.kind in _system_kinds()
 
 
@@ -70,7 +76,7 @@ def confirmers(session: Session, request: ApprovalRequest, at: dt.datetime) -> s
 
 
 def may_confirm(session: Session, request: ApprovalRequest, actor: Actor, at: dt.datetime) -> bool:
-    """Tell whether somebody may confirm or refuse a request in their present capacity."""
+    """Return whether the actor may confirm or refuse a request in their current capacity."""
     groups = Directory().groups_of(session, actor, at)
     if is_from_system(request):
         return planner_of(request.unit) in groups
@@ -78,40 +84,45 @@ def may_confirm(session: Session, request: ApprovalRequest, actor: Actor, at: dt
 
 
 def may_read(groups: Collection[str], unit: str) -> bool:
-    """Tell whether these positions may read the requests of a unit, with their attachments."""
+    """Return whether these positions may read the requests of a unit, with their attachments."""
     return _reads_all(groups) or unit in _units_of(groups)
 
 
 def readable(
     session: Session,
     groups: Collection[str],
-    *only: ColumnElement[bool],
+    *conditions: ColumnElement[bool],
     waiting: bool = False,
     before: int | None = None,
 ) -> Sequence[ApprovalRequest]:
     """Return a page of the requests that these positions may read, newest first."""
-    wanted = select(ApprovalRequest).where(*only).order_by(ApprovalRequest.id.desc()).limit(PAGE)
+    query = select(ApprovalRequest).where(*conditions).order_by(ApprovalRequest.id.desc()).limit(PAGE)
     if not _reads_all(groups):
         if not (units := _units_of(groups)):
             return []
-        wanted = wanted.where(ApprovalRequest.unit.in_(units))
+        query = query.where(ApprovalRequest.unit.in_(units))
     if waiting:
-        wanted = wanted.where(ApprovalRequest.state == RequestState.WAITING)
+        query = query.where(ApprovalRequest.state == RequestState.WAITING)
     if before is not None:
-        wanted = wanted.where(ApprovalRequest.id < before)
-    return session.scalars(wanted).all()
+        query = query.where(ApprovalRequest.id < before)
+    return session.scalars(query).all()
 
 
 def to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]:
-    """Return the requests that wait for somebody, for their inbox."""
+    """Return the waiting requests that the actor may confirm, for their inbox."""
     if is_auditor(actor.groups):
         return []
-    planned = [unit for unit in _units_of(actor.groups) if planner_of(unit) in actor.groups]
-    theirs = ApprovalRequest.kind.not_in(_system_kinds()) | ApprovalRequest.unit.in_(planned)
-    return [one for one in readable(session, actor.groups, theirs, waiting=True) if one.asked_by != actor.id]
+    planner_units = [unit for unit in _units_of(actor.groups) if planner_of(unit) in actor.groups]
+    is_confirmable = ApprovalRequest.kind.not_in(_system_kinds()) | ApprovalRequest.unit.in_(planner_units)
+    return [
+        request
+        for request in readable(session, actor.groups, is_confirmable, waiting=True)
+        if request.asked_by != actor.id
+    ]
 
 
 def _system_kinds() -> list[str]:
+    """Return the kinds of the commands that service accounts submit."""
     return [kind for kind, command in REGISTERED.items() if getattr(command, "from_system", False)]
 
 
@@ -120,4 +131,5 @@ def _reads_all(groups: Collection[str]) -> bool:
 
 
 def _units_of(groups: Collection[str]) -> set[str]:
+    """Return the units in which these positions have a role that confirms requests."""
     return {unit for role, unit in map(split_group, groups) if role in CONFIRMING_ROLES}

@@ -1,4 +1,4 @@
-"""Requests to record work done on paper: submit one, then confirm, refuse or withdraw it."""
+"""Submits, confirms, refuses and withdraws requests to record work that was done on paper."""
 
 from __future__ import annotations
 
@@ -50,6 +50,8 @@ class ReplacedValuesChanged(DomainError):
 
 
 class _Confirmations(Queue[ApprovalRequest]):
+    """The queue of requests that the staff of a unit confirm."""
+
     table, prefix = ApprovalRequest, "confirmation"
 
     @override
@@ -92,7 +94,7 @@ def submit(uow: UnitOfWork, command: Command) -> ApprovalRequest:
 
 
 def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> ApprovalRequest:
-    """Run a command for whoever operates the server, without a second person, and record their account.
+    """Run a command for the server's operator, without a second person, and record the operator's account.
 
     Raises:
         SecondPersonNeeded: The actor is a person.
@@ -103,32 +105,33 @@ def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> Appr
     return _run(uow, command, command.check(uow), operator=operator)
 
 
-def rehearse(trial: UnitOfWork, command: Command) -> None:
-    """Raise whatever confirming a command would raise, so that the requester can correct it first.
+def rehearse(trial_run: UnitOfWork, command: Command) -> None:
+    """Run a command in a trial run, so that the requester sees any error that confirming it would raise.
 
     Raises:
-        SecondPersonNeeded: The unit of work is not one of `ProcessEngine.trying`, which always rolls back.
+        SecondPersonNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
-    if not trial.is_trial:
+    if not trial_run.is_trial:
         raise SecondPersonNeeded(act=command.kind)
-    _run(trial, command, command.check(trial))
+    _run(trial_run, command, command.check(trial_run))
 
 
 def version_of(uow: UnitOfWork, command: Command) -> str:
-    """Return a hash by which a page states which present values it showed beside a command."""
+    """Return a hash of the current values that a command would replace, to detect later changes to them."""
     return hashlib.sha256(json.dumps(list(command.replaces(uow))).encode()).hexdigest()
 
 
 def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> ApprovalRequest:
     """Confirm another person's request and run its command. No setting lets the requester confirm.
 
-    `seen` is the `version_of` the command when it was shown. Without it, the command replaces whatever is recorded.
+    `seen` is what `version_of` returned when the request was shown. Without it, the command replaces whatever is
+    recorded.
 
     Raises:
         RequestNotFound: There is no request with this number.
-        RequestAnswered: It is no longer waiting.
+        RequestAnswered: The request is no longer waiting.
         NotAuthorized: The actor made the request, or may not confirm for its unit.
-        ReplacedValuesChanged: What the command replaces has changed since it was shown.
+        ReplacedValuesChanged: The values that the command replaces have changed since they were shown.
     """
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
     command = command_of(request)
@@ -144,6 +147,7 @@ def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> Approva
 
 
 def _notify_heads(uow: UnitOfWork, request: ApprovalRequest) -> None:
+    """Warn the unit's heads that one person could have both recorded and confirmed a request."""
     positions = [group(role, request.unit) for role in sorted(HEADS)]
     heads = {holder.person for holder in holders_of_any(uow.session, positions, uow.now)}
     facts = {**_QUEUE.facts(uow, request), "result": NOT_INDEPENDENT, "note": ""}
@@ -159,7 +163,7 @@ def refuse(uow: UnitOfWork, number: int, note: str) -> ApprovalRequest:
 
 
 def withdraw(uow: UnitOfWork, number: int) -> ApprovalRequest:
-    """Withdraw one's own request."""
+    """Withdraw a request that the actor made."""
     return _QUEUE.answer(uow, number, RequestState.WITHDRAWN)
 
 
@@ -177,16 +181,23 @@ def _run(uow: UnitOfWork, command: Command, target: Target, *, operator: str = "
 
 def _store(uow: UnitOfWork, command: Command, target: Target, *, waits: bool, operator: str = "") -> ApprovalRequest:
     request = ApprovalRequest(
-        kind=command.kind, unit=target.unit, subject=target.subject, title=target.title, payload=payload_of(command),
+        kind=command.kind,
+        unit=target.unit,
+        subject=target.subject,
+        title=target.title,
+        payload=payload_of(command),
         operator=operator,
-    )  # fmt: skip
+    )
     _QUEUE.add(uow, request, waits=waits)
     uow.session.add_all(
         ApprovalFile(
-            request_id=request.id, name=file.name, media_type=file.stored.media_type, size=file.stored.size,
+            request_id=request.id,
+            name=file.name,
+            media_type=file.stored.media_type,
+            size=file.stored.size,
             sha256=file.stored.sha256,
         )
         for file in dict.fromkeys(command.attachments())
-    )  # fmt: skip
+    )
     uow.session.flush()
     return request

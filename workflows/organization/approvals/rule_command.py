@@ -38,8 +38,8 @@ class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
 
     @override
     def actions(self, uow: UnitOfWork) -> Sequence[str]:
-        lowers = acts_for_two(uow.session).difference(self.required)
-        return self.covers if lowers and not acts_alone(uow.session, uow.actor.id) else ()
+        removed_actions = acts_for_two(uow.session).difference(self.required)
+        return self.covers if removed_actions and not acts_alone(uow.session, uow.actor.id) else ()
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:

@@ -55,7 +55,7 @@ def converts(*endpoints: str) -> Callable[[Converter], Converter]:
 def convert(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
     """Return the command that a stored form asks for. Raises a `DomainError` if the form is no longer valid."""
     endpoint, arguments, form = json.loads(request.payload)
-    sent = StoredForm(endpoint, arguments, form, request.says)
-    if sent.endpoint not in CONVERTERS:
+    stored_form = StoredForm(endpoint, arguments, form, request.says)
+    if stored_form.endpoint not in CONVERTERS:
         raise RequestOutdated(request_id=request.id)
-    return CONVERTERS[sent.endpoint](uow, sent)
+    return CONVERTERS[stored_form.endpoint](uow, stored_form)

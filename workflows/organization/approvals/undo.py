@@ -1,4 +1,4 @@
-"""The steps that every undo shares."""
+"""The base command and the shared checks for undoing an import."""
 
 from __future__ import annotations
 
@@ -44,88 +44,90 @@ class UndoImport(ChangeCommand[None]):
     operator: str = ""
 
     @abstractmethod
-    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+    def authorize(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         """Check the permission that importing needs, and lock the target."""
 
     @abstractmethod
-    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+    def dependencies(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Iterable[Dependency]:
         """Return the later work that depends on the import, or raise `NothingToUndo`."""
 
     @abstractmethod
-    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> Mapping[str, str]:
+    def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Mapping[str, str]:
         """Return the names of the items that the import added or changed, by their keys as in `item_keys`."""
 
     @abstractmethod
-    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+    def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         """Restore what the import changed, and write that to the target's history."""
 
     def with_withdrawal(self, _uow: UnitOfWork, /) -> UndoImport | None:
         """Return the command that also withdraws the public data from this import, or None if nothing is public."""
         return None
 
-    def target_key(self, _session: Session, stored: StoredImport, /) -> str:
+    def target_key(self, _session: Session, stored_import: StoredImport, /) -> str:
         """Return the key of what the file was imported into, as an operator names it."""
-        return stored.scope
+        return stored_import.scope
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
-        stored = self.stored(uow)
-        self.authorize(uow, stored)
+        stored_import = self.stored(uow)
+        self.authorize(uow, stored_import)
         uow.session.flush()
-        uow.session.refresh(stored, with_for_update=True)
-        require_undoable(stored)
-        require_unused(self.dependencies(uow, stored))
-        require_unused(self._listed_later(uow, stored))
+        uow.session.refresh(stored_import, with_for_update=True)
+        require_undoable(stored_import)
+        require_unused(self.dependencies(uow, stored_import))
+        require_unused(self._listed_later(uow, stored_import))
 
-    def _listed_later(self, uow: UnitOfWork, stored: StoredImport) -> Iterator[Dependency]:
-        imports = later_imports(uow.session, stored)
-        written = self.written_items(uow, stored) if imports else {}
-        for later in imports:
-            if shared := written.keys() & parse(later.item_keys or "[]"):
+    def _listed_later(self, uow: UnitOfWork, stored_import: StoredImport) -> Iterator[Dependency]:
+        """Yield a dependency for each item that this import wrote and a later import also lists."""
+        imports = later_imports(uow.session, stored_import)
+        item_names = self.written_items(uow, stored_import) if imports else {}
+        for later_import in imports:
+            if shared_keys := item_names.keys() & parse(later_import.item_keys or "[]"):
                 try:
-                    list(self.dependencies(uow, later))
+                    list(self.dependencies(uow, later_import))
                 except NothingToUndo:
-                    continue  # It has no effect and cannot be undone, so it would block this undo for good.
+                    # That import has no effect and cannot be undone, so it would block this undo permanently.
+                    continue
                 except UndoUnavailable:
                     pass
-                yield from sorted(Dependency(Use.LISTED, written[key]) for key in shared)
+                yield from sorted(Dependency(Use.LISTED, item_names[key]) for key in shared_keys)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        stored = self.stored(uow)
-        self.reverse(uow, stored)
-        mark_undone(uow, stored, self.operator)
+        stored_import = self.stored(uow)
+        self.reverse(uow, stored_import)
+        mark_undone(uow, stored_import, self.operator)
 
     def stored(self, uow: UnitOfWork) -> StoredImport:
-        """Return the import."""
-        stored = uow.session.get(StoredImport, self.import_id)
-        if stored is None or stored.kind not in self.imports:
+        """Load the import to undo, or raise `UndoUnavailable`."""
+        stored_import = uow.session.get(StoredImport, self.import_id)
+        if stored_import is None or stored_import.kind not in self.imports:
             raise UndoUnavailable
-        return stored
+        return stored_import
 
 
-def undo_command(stored: StoredImport, *, operator: str = "") -> UndoImport:
-    """Return the command for an import of any kind."""
+def undo_command(stored_import: StoredImport, *, operator: str = "") -> UndoImport:
+    """Return the command that undoes an import of any kind."""
     for command in REGISTERED.values():
-        if issubclass(command, UndoImport) and stored.kind in command.imports:
-            return command(stored.id, stored.name, operator)
-    raise LookupError(f"Expected an area to declare an undo command for {stored.kind!r}, but none does.")
+        if issubclass(command, UndoImport) and stored_import.kind in command.imports:
+            return command(stored_import.id, stored_import.name, operator)
+    raise LookupError(f"Expected an area to declare an undo command for {stored_import.kind!r}, but none does.")
 
 
-def require_undoable(stored: StoredImport) -> None:
-    """Refuse an import that is not in effect or has no record."""
-    if stored.state == ImportState.UNDONE:
+def require_undoable(stored_import: StoredImport) -> None:
+    """Raise an error if an import is not in effect or has no undo record."""
+    if stored_import.state == ImportState.UNDONE:
         raise AlreadyUndone
-    if stored.is_preview:
+    if stored_import.is_preview:
         raise NothingToUndo
-    if stored.undo is None:
+    if stored_import.undo is None:
         raise UndoUnavailable
 
 
-def record_of(stored: StoredImport, record_type: type[Record]) -> Record:
-    """Return what an import has recorded."""
-    require_undoable(stored)
-    return build(parse(stored.undo or ""), record_type)
+def record_of(stored_import: StoredImport, record_type: type[Record]) -> Record:
+    """Return the data that an import recorded so that it can be undone."""
+    require_undoable(stored_import)
+    return build(parse(stored_import.undo or ""), record_type)
 
 
 def label(code: str) -> tuple[Value]:

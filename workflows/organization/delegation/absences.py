@@ -1,4 +1,4 @@
-"""Somebody is away from the office for a while, and a colleague does the work: tasks, reminders, authority follow."""
+"""Records absences, during which a colleague takes over a person's tasks, reminders and authority."""
 
 from __future__ import annotations
 
@@ -44,23 +44,24 @@ def go_away(
     actor: Actor,
     now: dt.datetime,
 ) -> Absence:
-    """Let somebody do a person's work from a moment up to another: in each position that the person holds.
+    """Record an absence, and let a substitute do the work of the absent person's positions during it.
 
     Args:
-        session: Where.
-        person_id: Who is away.
-        substitute_id: Who may act for one of these positions (`substitutes.py`); the others stay without.
-        start: From when on.
-        end: Until when.
-        reason: Why, as colleagues may read it.
-        number: Of the order; who heads an office needs one.
-        dated: Of the order or the note, where somebody has given it.
-        actor: Who writes it.
-        now: When.
+        session: The database session.
+        person_id: The person who is absent.
+        substitute_id: A person who may act in at least one of the positions (see `substitutes.py`). The other positions
+            get no substitute.
+        start: The start of the absence.
+        end: The end of the absence.
+        reason: The reason, which colleagues can read.
+        number: The number of the acting order. It is required for the head of an office.
+        dated: The date of the order or note, if known.
+        actor: The person who records the absence.
+        now: The current time.
 
     Raises:
-        AbsenceRefused: It has ended already, the person is away then, the substitute is no colleague, leaves
-            before its end or is away, or there is no order where one is needed.
+        AbsenceRefused: The period has already ended, the person is already absent then, or a required order number is
+            missing. Also raised if the substitute is not eligible, leaves before the end or is absent.
     """
     get_person(session, person_id)
     lock(session, select(Person.id).where(Person.id.in_([person_id, substitute_id])))
@@ -68,46 +69,62 @@ def go_away(
         raise AbsenceRefused("Expected an absence that ends after it begins, and not before now.", why="period")
     if _overlapping(session, person_id, start, end):
         raise AbsenceRefused(f"Expected {person_id} to be at work then, but they are away.", why="twice")
-    first = max(start, now)  # from then on somebody does the work; of what is past the register keeps the days
-    held = [
+    cover_start = max(start, now)  # Past days of the absence are recorded, but nobody acts retroactively.
+    positions = [
         position
-        for position in held_by(session, person_id, first)
-        if may_act_for(session, substitute_id, position, first, without=[person_id])
+        for position in held_by(session, person_id, cover_start)
+        if may_act_for(session, substitute_id, position, cover_start, without=[person_id])
     ]
-    if not held and substitute_id != person_id:
-        _expect_there(session, substitute_id, person_id, first, now)
-    if substitute_id == person_id or not held:
+    if not positions and substitute_id != person_id:
+        _expect_there(session, substitute_id, person_id, cover_start, now)
+    if substitute_id == person_id or not positions:
         raise AbsenceRefused(f"Expected somebody who may act for them, but got {substitute_id!r}.", why="substitute")
-    lasts = (able_until(session, substitute_id, position, first, without=[person_id]) for position in held)
-    if (until := min(filter(None, lasts), default=end)) < end:
+    eligibility_ends = (
+        able_until(session, substitute_id, position, cover_start, without=[person_id]) for position in positions
+    )
+    if (until := min(filter(None, eligibility_ends), default=end)) < end:
         raise _beyond(substitute_id, until)
     if _overlapping(session, substitute_id, start, end):
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
-    if not number.strip() and any(role_of(split_group(position)[0]).sole for position in held):
+    if not number.strip() and any(role_of(split_group(position)[0]).sole for position in positions):
         raise AbsenceRefused("Expected the number of the order for the head of an office.", why="number")
     absence = Absence(
-        person_id=person_id, substitute_id=substitute_id, reason=reason.strip(), valid_from=start, valid_to=end,
-        recorded_at=now, recorded_by=actor.id, end_reason="",
-    )  # fmt: skip
+        person_id=person_id,
+        substitute_id=substitute_id,
+        reason=reason.strip(),
+        valid_from=start,
+        valid_to=end,
+        recorded_at=now,
+        recorded_by=actor.id,
+        end_reason="",
+    )
     session.add(absence)
     session.flush()
-    theirs = {holder.position for holder in capacities_of(session, substitute_id, first)}
-    for position in held:
-        if position not in theirs:
+    substitute_positions = {holder.position for holder in capacities_of(session, substitute_id, cover_start)}
+    for position in positions:
+        if position not in substitute_positions:
             order = make_order(
-                session, substitute_id, position, kind=ActingKind.AWAY, number=number, dated=dated, start=first,
-                end=end, actor=actor, now=now,
-            )  # fmt: skip
+                session,
+                substitute_id,
+                position,
+                kind=ActingKind.AWAY,
+                number=number,
+                dated=dated,
+                start=cover_start,
+                end=end,
+                actor=actor,
+                now=now,
+            )
             order.absence_id = absence.id
     session.flush()
     return absence
 
 
-def _expect_there(session: Session, substitute: str, person: str, first: dt.datetime, now: dt.datetime) -> None:
-    """Refuse with their last day somebody who could stand in now, and is gone when an absence begins."""
+def _expect_there(session: Session, substitute: str, person: str, cover_start: dt.datetime, now: dt.datetime) -> None:
+    """Raise an error with the last day of a substitute who is eligible now but leaves before the absence begins."""
     for position in held_by(session, person, now):
         until = able_until(session, substitute, position, now, without=[person])
-        if until is not None and now < until <= first:
+        if until is not None and now < until <= cover_start:
             raise _beyond(substitute, until)
 
 
@@ -122,14 +139,14 @@ def _beyond(substitute: str, until: dt.datetime) -> AbsenceRefused:
 def come_back(
     session: Session, absence_id: int, *, at: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> Absence:
-    """Let an absence end earlier than it says; before it begins it never was.
+    """End an absence early. An absence that has not begun is cancelled.
 
-    One that has ended with the term of its substitute keeps that end, and misses no days any more.
-    Of an end that is still to come, `now` tells when it is written.
+    An absence that ended with its substitute's term keeps that end, and no longer has uncovered days. If `at` is in the
+    future, pass the time of recording as `now`.
 
     Raises:
         UnknownRecord: There is no such absence.
-        PeriodRefused: It is over.
+        PeriodRefused: The absence is already over.
     """
     absence = session.get(Absence, absence_id)
     if absence is None:
@@ -153,38 +170,41 @@ def orders_of(session: Session, absence_ids: Collection[int]) -> list[ActingOrde
 def orders_in_place(
     session: Session, positions: Collection[str], start: dt.datetime, end: dt.datetime | None
 ) -> list[ActingOrder]:
-    """Return the orders that put somebody in the place of a head, among some positions, in a time."""
+    """Return the orders under which somebody replaces a head in any of these positions during a period."""
     heads = [position for position in positions if role_of(split_group(position)[0]).sole]
-    found = select(ActingOrder).where(ActingOrder.position.in_(heads), ActingOrder.kind == ActingKind.IN_PLACE)
-    return list(session.scalars(found.where(overlaps(ActingOrder, start, end))))
+    query = select(ActingOrder).where(ActingOrder.position.in_(heads), ActingOrder.kind == ActingKind.IN_PLACE)
+    return list(session.scalars(query.where(overlaps(ActingOrder, start, end))))
 
 
 def others_orders(session: Session, positions: Collection[str], at: dt.datetime) -> list[ActingOrder]:
-    """Return the orders in some positions that are not over and that no absence has written, the earliest first."""
-    found = select(ActingOrder).where(ActingOrder.position.in_(positions), ActingOrder.absence_id.is_(None))
-    lasting = found.where(overlaps(ActingOrder, at, None)).order_by(ActingOrder.valid_from, ActingOrder.id)
-    return list(session.scalars(lasting.limit(_AT_ONCE)))
+    """Return the current and future orders for these positions that belong to no absence, earliest first."""
+    query = select(ActingOrder).where(ActingOrder.position.in_(positions), ActingOrder.absence_id.is_(None))
+    unexpired = query.where(overlaps(ActingOrder, at, None)).order_by(ActingOrder.valid_from, ActingOrder.id)
+    return list(session.scalars(unexpired.limit(_AT_ONCE)))
 
 
 def held_by(session: Session, person_id: str, at: dt.datetime) -> list[str]:
-    """Return the positions that a person holds; what they act in for others does not pass on."""
+    """Return the positions that a person holds. Positions under an acting order cannot be passed on and are omitted."""
     return [holder.position for holder in capacities_of(session, person_id, at) if holder.order is None]
 
 
 def left_alone(session: Session, absence: Absence, at: dt.datetime) -> list[str]:
-    """Return the positions of somebody who is away in which their substitute may not act."""
-    theirs = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
-    return [position for position in held_by(session, absence.person_id, at) if position not in theirs]
+    """Return the positions of an absent person in which their substitute may not act."""
+    substitute_positions = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
+    return [position for position in held_by(session, absence.person_id, at) if position not in substitute_positions]
 
 
 def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Absence]:
     """Return the absences of a person, the newest first."""
-    mine = select(Absence).where(Absence.person_id == person_id).order_by(Absence.valid_from.desc(), Absence.id.desc())
-    return list(session.scalars(mine.limit(limit)))
+    query = select(Absence).where(Absence.person_id == person_id).order_by(Absence.valid_from.desc(), Absence.id.desc())
+    return list(session.scalars(query.limit(limit)))
 
 
 def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datetime] | None:
-    """Return the planned days that an absence has lost with the term of its substitute, whoever covers them since."""
+    """Return the planned period that was cut from an absence because its substitute's term ended.
+
+    The period is returned even if somebody else now covers it.
+    """
     cut, start = cut_of(session, absence), absence.valid_to
     if cut is None or cut.planned is None or start is None or cut.cause.person_id != absence.substitute_id:
         return None
@@ -192,14 +212,14 @@ def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datet
 
 
 def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.datetime, dt.datetime] | None:
-    """Return the first days, not over at a moment, that an absence has lost with the term of its substitute."""
-    if (lost := lost_days(session, absence)) is None:
+    """Return the first part of the period cut from an absence that nobody covers and that is not over at `at`."""
+    if (cut_period := lost_days(session, absence)) is None:
         return None
-    start, end = lost
-    others = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
-    ordered = orders_in_place(session, held_by(session, absence.person_id, start), start, end)
-    covering: list[Absence | ActingOrder] = [*session.scalars(others), *ordered]
-    for other in sorted(covering, key=lambda one: one.valid_from):
+    start, end = cut_period
+    other_absences = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
+    orders = orders_in_place(session, held_by(session, absence.person_id, start), start, end)
+    covering: list[Absence | ActingOrder] = [*session.scalars(other_absences), *orders]
+    for other in sorted(covering, key=lambda cover: cover.valid_from):
         if other.valid_from > max(start, at):
             return start, other.valid_from
         start = max(start, other.valid_to or end)
@@ -207,12 +227,12 @@ def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.d
 
 
 def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -> list[Absence]:
-    """Return the absences of the holders of some positions that are not over, or may have lost days that are not."""
+    """Return the absences of these positions' holders that are not over or may still have uncovered days."""
     holders = select(Holding.person_id).where(Holding.position.in_(positions), covers(Holding, at))
-    theirs = select(Absence).where(
+    query = select(Absence).where(
         Absence.person_id.in_(holders), overlaps(Absence, at, None) | (Absence.ended_by == SYSTEM.id)
     )
-    return list(session.scalars(theirs.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
+    return list(session.scalars(query.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
 
 
 _AWAY: Final = PreparedOfSome(
@@ -224,13 +244,13 @@ _AWAY: Final = PreparedOfSome(
 
 @once_per_key
 def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
-    """Return who of these persons is away at a moment, each with who does their work."""
+    """Return the substitute of each of these people who is absent at a moment."""
     session.flush()
     return {row["person_id"]: row["substitute_id"] for row in _AWAY.rows(session.connection(), person_ids, {"at": at})}
 
 
 class HandedOver(TimedDuty):
-    """A duty of the engine: when an absence begins, the person's open tasks go to the substitute."""
+    """A scheduled job that gives a person's open tasks to their substitute when an absence begins."""
 
     next_due = _EARLIEST
 
@@ -238,45 +258,51 @@ class HandedOver(TimedDuty):
         self._authority = authority
 
     def run(self, uow: UnitOfWork) -> int:
-        """Hand over the work of those whose absence has begun, the earliest first; returns how many."""
+        """Hand over the tasks for absences that have begun, earliest first, and return the number of absences."""
         due = select(Absence).where(BEGINNING, Absence.valid_from <= uow.now).order_by(Absence.valid_from, Absence.id)
-        begun = list(uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True)))
-        for absence in begun:
+        absences = list(uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True)))
+        for absence in absences:
             if absence.valid_to is None or absence.valid_to > uow.now:
                 hand_over(uow, self._authority, absence.person_id, absence.substitute_id, absence.reason)
             absence.handed_at = uow.now
         uow.session.flush()
-        return len(begun)
+        return len(absences)
 
 
 def hand_over(
-    uow: UnitOfWork, authority: Authority, person: str, other: str | None, reason: str, *, position: str | None = None
+    uow: UnitOfWork,
+    authority: Authority,
+    person: str,
+    recipient: str | None,
+    reason: str,
+    *,
+    position: str | None = None,
 ) -> None:
-    """Give a person's open tasks (those of one position, where it is named) to another.
+    """Give a person's open tasks to a recipient. If `position` is given, only its tasks are handed over.
 
-    What the other may not do, and all where there is no other, goes back to the position for others to take.
+    If there is no recipient, or the recipient may not do a task, the task is released for others to claim.
     """
     for task in tasks_of(uow, person, position=position):
         try:
-            if other is not None and authority.may_do(uow.session, task, other, uow.now):
-                uow.tasks.assign(task.id, other, reason=reason)
+            if recipient is not None and authority.may_do(uow.session, task, recipient, uow.now):
+                uow.tasks.assign(task.id, recipient, reason=reason)
             elif task.candidate_groups:
                 uow.tasks.release(task.id)
         except (InstanceNotActive, TaskNotActive):
-            continue  # stands still or is done
+            continue  # The instance is not active, or the task is finished.
 
 
 def tasks_of(uow: UnitOfWork, person: str, *, position: str | None = None) -> Iterator[Task]:
-    """Yield the open tasks that a person has, those of one position where it is named; read some at a time."""
+    """Yield a person's open tasks, optionally only those of one position. The tasks are read in batches."""
     from engine import TaskFilter
 
-    wanted = TaskFilter(assignee=person, candidate_groups=[position] if position else None)
-    last: Task | None = None
-    while some := uow.tasks.find(wanted, limit=_AT_ONCE, after=last):
-        yield from some
-        last = some[-1]
+    task_filter = TaskFilter(assignee=person, candidate_groups=[position] if position else None)
+    last_task: Task | None = None
+    while batch := uow.tasks.find(task_filter, limit=_AT_ONCE, after=last_task):
+        yield from batch
+        last_task = batch[-1]
 
 
 def _overlapping(session: Session, person_id: str, start: dt.datetime, end: dt.datetime) -> bool:
-    same = select(Absence.id).where(Absence.person_id == person_id, overlaps(Absence, start, end))
-    return session.scalar(same.limit(1)) is not None
+    query = select(Absence.id).where(Absence.person_id == person_id, overlaps(Absence, start, end))
+    return session.scalar(query.limit(1)) is not None

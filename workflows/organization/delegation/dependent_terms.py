@@ -1,6 +1,8 @@
-"""Orders and absences follow the terms on which they rest, in the transaction that changes one: no worker is needed.
+"""Keeps acting orders and absences within the appointments on which they depend.
 
-Their stored end is cut to that of the term, and given back with it as long as that end has not come.
+When an appointment ends earlier, their stored end is cut to match. When the appointment is extended again, their end is
+restored, unless it has already passed. This happens in the transaction that changes the appointment, so no worker is
+needed.
 """
 
 from __future__ import annotations
@@ -23,7 +25,10 @@ from workflows.organization.positions.departures import Resting, end_with, endin
 from workflows.organization.positions.term_history import Cut, How, changing, cut_of
 
 Tell: TypeAlias = Callable[[Session, Resting, Cut | None, dt.datetime], None]
-"""Hears that somebody stands in for other days than before, because of their own term; without a cut, as entered."""
+"""Called when a substitute's period changes because of their own appointment.
+
+The cut is None if the period is again the one that was originally entered.
+"""
 
 _PEOPLE: Final = "people whose terms have changed"
 _POSITIONS: Final = "positions whose terms have changed"
@@ -31,26 +36,30 @@ _AT_ONCE: Final = 10_000
 
 
 @cache
-def follow_terms(tell: Tell) -> None:
-    """From now on let every transaction of an engine end with that, when all of a move or a succession is written."""
+def follow_terms(notify: Tell) -> None:
+    """Update dependent terms at the end of every engine transaction from now on.
+
+    By then, all parts of a transfer or succession have been written.
+    """
 
     def before_commit(session: Session) -> None:
         if session.info.get("now") is not None and not session.in_nested_transaction():
-            update_dependent_terms(session, tell)
+            update_dependent_terms(session, notify)
 
     event.listen(Session, "after_flush", _note)
     event.listen(Session, "before_commit", before_commit)
 
 
-def update_dependent_terms(session: Session, tell: Tell) -> None:
+def update_dependent_terms(session: Session, notify: Tell) -> None:
     """Adjust the orders and absences that depend on the terms changed so far. Every commit does this."""
     session.flush()
     while people := _concerned(session):
         for person in sorted(people):
-            _follow(session, person, session.info["now"], tell)
+            _follow(session, person, session.info["now"], notify)
 
 
 def _note(session: Session, _flush: UOWTransaction) -> None:
+    """Remember in the session which people and positions have new terms or changed dates."""
     redated = (row for row in session.dirty if isinstance(row, Holding) and _has_other_days(row))
     for row in (*session.new, *redated):
         if isinstance(row, Holding | ActingOrder | Absence):
@@ -60,7 +69,7 @@ def _note(session: Session, _flush: UOWTransaction) -> None:
 
 
 def _has_other_days(row: Holding) -> bool:
-    return any(get_history(row, edge).has_changes() for edge in ("valid_from", "valid_to"))
+    return any(get_history(row, column).has_changes() for column in ("valid_from", "valid_to"))
 
 
 def _named_by(row: Holding | Resting) -> set[str]:
@@ -68,110 +77,127 @@ def _named_by(row: Holding | Resting) -> set[str]:
 
 
 def _concerned(session: Session) -> set[str]:
-    """Return those of the people noted, and of whom these may follow, who stand in or are stood in for."""
+    """Return the affected people who are named in an unexpired order or absence, and clear the recorded changes.
+
+    People are affected if their terms changed, or if their appointment to a changed position is ending.
+    """
     people, now = session.info.pop(_PEOPLE, set()), session.info["now"]
     for positions in _some(session.info.pop(_POSITIONS, ())):
         people.update(session.scalars(select(Holding.person_id).where(ENDING, Holding.position.in_(positions))))
-    found: set[str] = set()
-    for some in _some(people):
-        lock(session, select(Person.id).where(Person.id.in_(some)))  # who names them at this moment waits, or is seen
-        for row in _resting(session, some, now):
-            found |= _named_by(row) & people
-    return found
+    affected: set[str] = set()
+    for batch in _some(people):
+        lock(session, select(Person.id).where(Person.id.in_(batch)))  # who names them at this moment waits, or is seen
+        for row in _resting(session, batch, now):
+            affected |= _named_by(row) & people
+    return affected
 
 
 def _some(keys: Collection[str]) -> Iterator[list[str]]:
-    rest = iter(sorted(keys))
-    while some := list(islice(rest, _AT_ONCE)):
-        yield some
+    remaining = iter(sorted(keys))
+    while batch := list(islice(remaining, _AT_ONCE)):
+        yield batch
 
 
 def _resting(session: Session, people: Collection[str], now: dt.datetime) -> list[Resting]:
-    """Return the absences that name these people and then the orders, as far as their end has not come."""
-    named = or_(Absence.person_id.in_(people), Absence.substitute_id.in_(people))
-    absences = session.scalars(select(Absence).where(named, Absence.valid_to > now).order_by(Absence.id)).all()
-    theirs = or_(ActingOrder.person_id.in_(people), ActingOrder.absence_id.in_([one.id for one in absences]))
-    lasts = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > now)
-    return [*absences, *session.scalars(select(ActingOrder).where(theirs, lasts).order_by(ActingOrder.id))]
+    """Return the unexpired absences that name these people, followed by the related unexpired orders."""
+    names_people = or_(Absence.person_id.in_(people), Absence.substitute_id.in_(people))
+    absences = session.scalars(select(Absence).where(names_people, Absence.valid_to > now).order_by(Absence.id)).all()
+    is_related = or_(
+        ActingOrder.person_id.in_(people), ActingOrder.absence_id.in_([absence.id for absence in absences])
+    )
+    is_unexpired = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > now)
+    return [*absences, *session.scalars(select(ActingOrder).where(is_related, is_unexpired).order_by(ActingOrder.id))]
 
 
-def _follow(session: Session, person: str, now: dt.datetime, tell: Tell) -> None:
-    """Give each order and absence of a person the end that the terms allow."""
+def _follow(session: Session, person: str, now: dt.datetime, notify: Tell) -> None:
+    """Give each order and absence of a person the end that the appointments allow."""
     rows = _resting(session, [person], now)
     cuts = {row: cut for row in rows if (cut := cut_of(session, row)) is not None}
-    ending = Holding.person_id.in_({one for row in rows for one in _named_by(row)}) & ENDING
+    ending = Holding.person_id.in_({person_id for row in rows for person_id in _named_by(row)}) & ENDING
     causes = select(Holding).where(ending | Holding.id.in_([cut.cause.id for cut in cuts.values()]))
-    holdings = session.scalars(causes.order_by(Holding.id).execution_options(populate_existing=True)).all()
-    for row, (end, cause) in _due_ends(session, holdings, cuts, now).items():
+    appointments = session.scalars(causes.order_by(Holding.id).execution_options(populate_existing=True)).all()
+    for row, (end, cause) in _due_ends(session, appointments, cuts, now).items():
         if end == row.valid_to:
             continue
         if end is not None and (row.valid_to is None or end < row.valid_to):
             end_with(row, cause, end, now)
         else:
             _give_back(row, end, cuts[row], cause, now)
-        tell_of_own_term(session, row, cause, now, tell)
-    for holding in holdings:
-        if (end := over_at(holding)) is not None and end <= now:
-            let_go(session, holding, successor_of(session, holding, now), now)
+        tell_of_own_term(session, row, cause, now, notify)
+    for appointment in appointments:
+        if (end := over_at(appointment)) is not None and end <= now:
+            let_go(session, appointment, successor_of(session, appointment, now), now)
     session.flush()
 
 
-def tell_of_own_term(session: Session, row: Resting, cause: Holding, now: dt.datetime, tell: Tell) -> None:
-    """Tell of the other end of a row, where the term of who stands in has moved it."""
+def tell_of_own_term(session: Session, row: Resting, cause: Holding, now: dt.datetime, notify: Tell) -> None:
+    """Report the new end of an order or absence, if the substitute's own appointment caused the change."""
     if cause.person_id == (row.substitute_id if isinstance(row, Absence) else row.person_id):
-        tell(session, row, cut_of(session, row), now)
+        notify(session, row, cut_of(session, row), now)
 
 
 def _due_ends(
-    session: Session, holdings: Sequence[Holding], cuts: Mapping[Resting, Cut], now: dt.datetime
+    session: Session, appointments: Sequence[Holding], cuts: Mapping[Resting, Cut], now: dt.datetime
 ) -> dict[Resting, tuple[dt.datetime | None, Holding]]:
-    """Return when rows end and by which holding, reckoned as if none of them had been cut before."""
-    stored = {row: row.valid_to for row in cuts}
+    """Return the end of each dependent term and the appointment that causes it, ignoring earlier cuts."""
+    stored_ends = {row: row.valid_to for row in cuts}
+    # Undo the cuts temporarily. The stored ends are put back below.
     for row, cut in cuts.items():
         row.valid_to = _free_until(session, row, cut)
-    due = {row: (row.valid_to, cut.cause) for row, cut in cuts.items()}
-    for holding in holdings:
-        if (over := over_at(holding)) is None:
+    ends = {row: (row.valid_to, cut.cause) for row, cut in cuts.items()}
+    for appointment in appointments:
+        if (appointment_end := over_at(appointment)) is None:
             continue
-        for row in ending_with(session, holding, over, successor_of(session, holding, max(over, now))):
-            end, known = max(over, row.valid_from), due[row][0] if row in due else None
-            if known is None or end < known:
-                due[row] = end, holding
-    for row, kept in stored.items():
-        row.valid_to = kept
-    return due
+        for row in ending_with(
+            session, appointment, appointment_end, successor_of(session, appointment, max(appointment_end, now))
+        ):
+            end, known_end = max(appointment_end, row.valid_from), ends[row][0] if row in ends else None
+            if known_end is None or end < known_end:
+                ends[row] = end, appointment
+    for row, stored_end in stored_ends.items():
+        row.valid_to = stored_end
+    return ends
 
 
 def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
-    """Return until when a row that was cut could go on: as it was entered, up to what has taken its place since."""
+    """Return the latest end to which a shortened order or absence could be restored.
+
+    That is its planned end, or the start of a term that has replaced it in the meantime.
+    """
     end = row.valid_to or row.valid_from
     limits = [cut.planned]
     if isinstance(row, Absence):
-        others = select(Absence.valid_from).where(Absence.person_id.in_(_named_by(row)), Absence.id != row.id)
-        limits += session.scalars(others.where(overlaps(Absence, end, cut.planned)))
-        ordered = orders_in_place(session, {one.position for one in orders_of(session, [row.id])}, end, cut.planned)
-        limits += [one.valid_from for one in ordered]
+        other_starts = select(Absence.valid_from).where(Absence.person_id.in_(_named_by(row)), Absence.id != row.id)
+        limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned)))
+        orders = orders_in_place(session, {order.position for order in orders_of(session, [row.id])}, end, cut.planned)
+        limits += [order.valid_from for order in orders]
     elif row.absence_id is not None:
         absence = session.get_one(Absence, row.absence_id)
         limits.append(absence.valid_to if absence.substitute_id == row.person_id else end)
     else:
         in_place = row.kind == ActingKind.IN_PLACE
         for table in (Holding, ActingOrder):
-            since = select(table.valid_from).where(table.position == row.position, table.recorded_at >= cut.at)
-            rivals = table.person_id == row.person_id
+            recorded_since_cut = select(table.valid_from).where(
+                table.position == row.position, table.recorded_at >= cut.at
+            )
+            conflicts = table.person_id == row.person_id
             if in_place:
-                rivals |= in_the_place(row.position) if table is ActingOrder else table.valid_from >= end
-            other = [ActingOrder.id != row.id] if table is ActingOrder else []
-            limits += session.scalars(since.where(rivals, *other, overlaps(table, end, cut.planned)))
+                conflicts |= in_the_place(row.position) if table is ActingOrder else table.valid_from >= end
+            exclude_self = [ActingOrder.id != row.id] if table is ActingOrder else []
+            limits += session.scalars(
+                recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned))
+            )
     return min((max(end, limit) for limit in limits if limit is not None), default=None)
 
 
 def _give_back(row: Resting, end: dt.datetime | None, cut: Cut, cause: Holding, now: dt.datetime) -> None:
-    """Let a row last longer again; with all its days it has the end, or none, that people had given it."""
-    is_whole = end == cut.planned
-    with changing(row, How.TAKEN_BACK if is_whole else How.DAYS, reason="", actor=SYSTEM, now=now, cause=cause):
+    """Extend a shortened order or absence. If it is fully restored, also restore who had ended it, if anybody."""
+    is_fully_restored = end == cut.planned
+    with changing(
+        row, How.TAKEN_BACK if is_fully_restored else How.DAYS, reason="", actor=SYSTEM, now=now, cause=cause
+    ):
         row.valid_to = end
-    if is_whole:
+    if is_fully_restored:
         said = cut.ended
         row.ended_by, row.end_reason = (said.recorded_by, said.reason) if said else (None, "")
         if isinstance(row, ActingOrder):

@@ -1,4 +1,7 @@
-"""Orders and absences that an earlier release let outlast their terms: they are cut at the start, without a worker."""
+"""Shortens acting orders and absences that an earlier release allowed to outlast their appointments.
+
+This runs at start-up and needs no worker.
+"""
 
 from __future__ import annotations
 
@@ -19,45 +22,56 @@ if TYPE_CHECKING:
 
 
 def cut_what_outlasts(engine: ProcessEngine, tell: Tell) -> None:
-    """Give each of them the end of its term; where there is none, nothing is written."""
+    """End each overlong order and absence with its appointment. Nothing is written if there are none."""
     with engine.reading() as read:
-        due = [one.id for one in _suspects(read.session, read.now) if _outlasting(read.session, one, read.now)]
-    for key in due:
+        appointment_ids = [
+            appointment.id
+            for appointment in _suspects(read.session, read.now)
+            if _outlasting(read.session, appointment, read.now)
+        ]
+    for appointment_id in appointment_ids:
         with engine.unit_of_work() as uow:
-            _cut(uow.session, uow.session.get_one(Holding, key, with_for_update=True), uow.now, tell)
+            _cut(uow.session, uow.session.get_one(Holding, appointment_id, with_for_update=True), uow.now, tell)
 
 
 def _suspects(session: Session, now: dt.datetime) -> Sequence[Holding]:
-    """Return the holdings after whose end something goes on that names their person, the earliest end first."""
+    """Return the appointments that end before an order or absence that names their holder, earliest end first."""
 
-    def goes_on(table: type[Resting]) -> ColumnElement[bool]:
-        later = (table.valid_to > now) & (table.valid_to > Holding.valid_to)
-        return Holding.valid_to.is_not(None) & or_(table.valid_to.is_(None), later)
+    def outlasts_appointment(table: type[Resting]) -> ColumnElement[bool]:
+        ends_later = (table.valid_to > now) & (table.valid_to > Holding.valid_to)
+        return Holding.valid_to.is_not(None) & or_(table.valid_to.is_(None), ends_later)
 
-    named = union(
-        select(Holding.id).join(ActingOrder, ActingOrder.person_id == Holding.person_id).where(goes_on(ActingOrder)),
-        select(Holding.id).join(Absence, Absence.person_id == Holding.person_id).where(goes_on(Absence)),
-        select(Holding.id).join(Absence, Absence.substitute_id == Holding.person_id).where(goes_on(Absence)),
+    appointment_ids = union(
+        select(Holding.id)
+        .join(ActingOrder, ActingOrder.person_id == Holding.person_id)
+        .where(outlasts_appointment(ActingOrder)),
+        select(Holding.id).join(Absence, Absence.person_id == Holding.person_id).where(outlasts_appointment(Absence)),
+        select(Holding.id)
+        .join(Absence, Absence.substitute_id == Holding.person_id)
+        .where(outlasts_appointment(Absence)),
     )
-    return session.scalars(select(Holding).where(Holding.id.in_(named)).order_by(Holding.valid_to, Holding.id)).all()
+    return session.scalars(
+        select(Holding).where(Holding.id.in_(appointment_ids)).order_by(Holding.valid_to, Holding.id)
+    ).all()
 
 
-def _outlasting(session: Session, holding: Holding, now: dt.datetime) -> list[Resting]:
-    if (end := over_at(holding)) is None:
+def _outlasting(session: Session, appointment: Holding, now: dt.datetime) -> list[Resting]:
+    """Return the unexpired orders and absences that should end with an appointment but last longer."""
+    if (end := over_at(appointment)) is None:
         return []
-    rows = ending_with(session, holding, end, successor_of(session, holding, max(end, now)))
+    rows = ending_with(session, appointment, end, successor_of(session, appointment, max(end, now)))
     return [row for row in rows if row.valid_to is None or row.valid_to > max(end, row.valid_from, now)]
 
 
-def _cut(session: Session, holding: Holding, now: dt.datetime, tell: Tell) -> None:
-    """Cut what outlasts one holding; what was done by an order up to now stays valid."""
-    if (end := over_at(holding)) is None:
+def _cut(session: Session, appointment: Holding, now: dt.datetime, notify: Tell) -> None:
+    """Shorten the terms that outlast an appointment. Work already done under an order stays valid."""
+    if (end := over_at(appointment)) is None:
         return
-    for row in _outlasting(session, holding, now):
-        acted = acted_until(row, end, now) if isinstance(row, ActingOrder) and row.valid_from < now else None
-        end_with(row, holding, end, now)
+    for row in _outlasting(session, appointment, now):
+        authority_end = acted_until(row, end, now) if isinstance(row, ActingOrder) and row.valid_from < now else None
+        end_with(row, appointment, end, now)
         if isinstance(row, ActingOrder):
-            row.acted_until = acted
-        tell_of_own_term(session, row, holding, now, tell)
+            row.acted_until = authority_end
+        tell_of_own_term(session, row, appointment, now, notify)
     if end <= now:
-        let_go(session, holding, successor_of(session, holding, now), now)
+        let_go(session, appointment, successor_of(session, appointment, now), now)

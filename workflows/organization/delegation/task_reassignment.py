@@ -1,6 +1,7 @@
-"""Passes tasks on when whoever has them holds the position no longer: to the successor, else back to their group.
+"""Reassigns the tasks of a person who has left a position, to the successor or back to the candidate group.
 
-A duty of the engine. Authority ends to the moment by itself; what this adds is that others see the task in their lists.
+The person's authority ends on time without this scheduled job. The job only makes the tasks appear in other people's
+lists.
 """
 
 from __future__ import annotations
@@ -33,70 +34,74 @@ _EARLIEST: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAMED
 
 
 class LapsedTasks(TimedDuty):
-    """Settles holdings and acting orders that have ended (engine.Duty)."""
+    """A scheduled job that reassigns the tasks of appointments and acting orders that have ended."""
 
     next_due = _EARLIEST
 
     def __init__(self, authority: Authority, *, left: Callable[[UnitOfWork, set[str]], None] | None = None) -> None:
-        """Args: `left` hears of the positions that somebody has left."""
+        """Create the job. The optional callback receives the positions that somebody has left."""
         self._left = left
         self._authority = authority
 
     @override
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when the next holding or order ends.
+        """Return when the next appointment or order ends.
 
-        A worker asks with every beat, and by the way hears of corrected names.
+        A worker calls this on every poll, so the same query also detects corrected unit names.
         """
-        found = _EARLIEST.row(session.connection(), {}) or {"ends": None, "renamed": None}
-        hear_of_names(session, found["renamed"] or 0)
-        ends: dt.datetime | None = found["ends"]
-        return ends
+        row = _EARLIEST.row(session.connection(), {}) or {"ends": None, "renamed": None}
+        hear_of_names(session, row["renamed"] or 0)
+        next_end: dt.datetime | None = row["ends"]
+        return next_end
 
     def run(self, uow: UnitOfWork) -> int:
-        """Settle a batch of those that have ended, the earliest first; returns how many."""
-        ended: list[Holding | ActingOrder] = []
+        """Process a batch of ended terms, earliest first, and return their number."""
+        ended_terms: list[Holding | ActingOrder] = []
         for table in (Holding, ActingOrder):
             due = select(table).where(ENDING, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
-            if len(ended) < BATCH:  # an order waits for the holding that it ends with, which names who goes on
-                ended += uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True))
-        for row in ended:
-            heir = successor_of(uow.session, row, uow.now)
-            if isinstance(row, Holding):
-                let_go(uow.session, row, heir, uow.now)
-            self._return(uow, row)
-            self._pass_on(uow, row, heir)
-            row.settled_at = uow.now
+            # Appointments go first, because they name the successor for the orders that end with them.
+            if len(ended_terms) < BATCH:
+                ended_terms += uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True))
+        for term in ended_terms:
+            successor = successor_of(uow.session, term, uow.now)
+            if isinstance(term, Holding):
+                let_go(uow.session, term, successor, uow.now)
+            self._return(uow, term)
+            self._pass_on(uow, term, successor)
+            term.settled_at = uow.now
         uow.session.flush()
-        if ended and self._left is not None:
-            self._left(uow, {row.position for row in ended})
-        return len(ended)
+        if ended_terms and self._left is not None:
+            self._left(uow, {term.position for term in ended_terms})
+        return len(ended_terms)
 
-    def _return(self, uow: UnitOfWork, row: Holding | ActingOrder) -> None:
-        """Whoever was away finds again what the substitute has not finished; while still away, another substitute.
+    def _return(self, uow: UnitOfWork, term: Holding | ActingOrder) -> None:
+        """Give a substitute's unfinished tasks back to the person who was absent.
 
-        Where there is none it goes back to the position: nothing is given to somebody who is not there.
+        If that person is still absent, the tasks go to their new substitute. Without one, the tasks are released, so
+        that nothing is assigned to an absent person.
         """
-        absence = uow.session.get(Absence, row.absence_id) if isinstance(row, ActingOrder) and row.absence_id else None
+        absence = (
+            uow.session.get(Absence, term.absence_id) if isinstance(term, ActingOrder) and term.absence_id else None
+        )
         if absence is None:
             return
         holder, cut = absence.person_id, cut_of(uow.session, absence)
-        other: str | None = away(uow.session, [holder], uow.now).get(holder, holder)
-        if other == row.person_id:
-            return  # what they may do no longer is passed on as after any order
-        if other == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
-            other = None
-        hand_over(uow, self._authority, row.person_id, other, row.end_reason, position=row.position)
+        recipient: str | None = away(uow.session, [holder], uow.now).get(holder, holder)
+        if recipient == term.person_id:
+            return  # `_pass_on` handles the tasks that this substitute may no longer do.
+        if recipient == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
+            recipient = None
+        hand_over(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)
 
-    def _pass_on(self, uow: UnitOfWork, row: Holding | ActingOrder, heir: str | None) -> None:
-        """Give what somebody may do no longer to the successor, else back to the group."""
-        for task in tasks_of(uow, row.person_id, position=row.position):
-            if self._authority.may_do(uow.session, task, row.person_id, uow.now):
-                continue  # in another of their positions
+    def _pass_on(self, uow: UnitOfWork, term: Holding | ActingOrder, successor: str | None) -> None:
+        """Give the tasks that a person may no longer do to the successor, or else release them."""
+        for task in tasks_of(uow, term.person_id, position=term.position):
+            if self._authority.may_do(uow.session, task, term.person_id, uow.now):
+                continue  # Another of their positions still allows the task.
             try:
-                if heir is not None and self._authority.may_do(uow.session, task, heir, uow.now):
-                    uow.tasks.assign(task.id, heir, reason=row.end_reason)
+                if successor is not None and self._authority.may_do(uow.session, task, successor, uow.now):
+                    uow.tasks.assign(task.id, successor, reason=term.end_reason)
                 else:
                     uow.tasks.release(task.id)
             except (InstanceNotActive, TaskNotActive):
-                continue  # stands still or is done: nobody waits for it, and the policy lets others claim it later
+                continue  # Nobody waits for an inactive or finished task, and others may still claim it later.

@@ -1,4 +1,4 @@
-"""The offices within the served provinces, found by parts of their names."""
+"""Finds offices in the served provinces by parts of their names."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from workflows.organization.structure.installation_scope import staffed_units
 
 
 def find_offices(session: Session, text: str, kinds: Collection[str], *, limit: int) -> Sequence[Unit]:
-    """Return the open offices of some kinds whose name, or whose province's, has every word that was typed."""
-    wanted = select(Unit).where(Unit.kind.in_(kinds), Unit.closed_at.is_(None))
+    """Return the open offices of these kinds for which every typed word is in the office's or province's name."""
+    query = select(Unit).where(Unit.kind.in_(kinds), Unit.closed_at.is_(None))
     if (units := staffed_units(session)) is not None:
-        wanted = wanted.where(Unit.parent.in_(units))
+        query = query.where(Unit.parent.in_(units))
     for word in text[:LONGEST].split()[:MOST_WORDS]:
-        named = or_(Unit.name_th.contains(word, autoescape=True), Unit.name_en.icontains(word, autoescape=True))
-        provinces = select(Unit.code).where(Unit.kind == UnitKind.PROVINCE, named).correlate(None)
-        wanted = wanted.where(or_(named, Unit.parent.in_(provinces)))
-    return session.scalars(wanted.order_by(Unit.name_order, Unit.code).limit(limit)).all()
+        name_matches = or_(Unit.name_th.contains(word, autoescape=True), Unit.name_en.icontains(word, autoescape=True))
+        provinces = select(Unit.code).where(Unit.kind == UnitKind.PROVINCE, name_matches).correlate(None)
+        query = query.where(or_(name_matches, Unit.parent.in_(provinces)))
+    return session.scalars(query.order_by(Unit.name_order, Unit.code).limit(limit)).all()

@@ -1,4 +1,4 @@
-"""Who is told: the port through which the ladder asks for holders and superiors, and the organisation behind it."""
+"""The interface through which escalation policies find position holders and superiors, and its implementation."""
 
 from __future__ import annotations
 
@@ -24,44 +24,48 @@ class Holder(Protocol):
 
 
 class Positions(Protocol):
-    """Knows who acts in a candidate group (`governor@TH-52`), and which group is above it."""
+    """Finds who acts in a candidate group, such as `governor@TH-52`, and which group is above it."""
 
     def holders_of(self, session: Session, groups: Collection[str], at: dt.datetime) -> Mapping[str, Sequence[Holder]]:
-        """Return who may act in each group at a moment, acting orders followed; groups without anybody are missing."""
+        """Return who may act in each group at a moment, including under acting orders. Empty groups are omitted."""
         ...
 
     def superior_of(self, group: str) -> str | None:
-        """Return the group above, None where there is none or the group is not known."""
+        """Return the superior group, or None if there is none or the group is unknown."""
         ...
 
     def near(self, role: str, unit: str) -> str | None:
-        """Return the group of a role at a unit or at what it lies in, None where there is none."""
+        """Return the group of a role at a unit or at an area that contains the unit, or None."""
         ...
 
 
 class OrganizationPositions:
-    """The positions of the organisation."""
+    """Looks up positions in the staff register."""
 
     def holders_of(self, session: Session, groups: Collection[str], at: dt.datetime) -> Mapping[str, Sequence[Holder]]:
-        """Return who may act in each group at a moment; of those who are away only where nobody else is there."""
-        found: dict[str, list[capacities.Holder]] = {}
+        """Return who may act in each group at a moment. Absent people count only if nobody else is available."""
+        holders_by_group: dict[str, list[capacities.Holder]] = {}
         for holder in capacities.holders_of_any(session, groups, at):
-            found.setdefault(holder.position, []).append(holder)
-        gone = away(session, [holder.person for holders in found.values() for holder in holders], at) if found else {}
+            holders_by_group.setdefault(holder.position, []).append(holder)
+        absent = (
+            away(session, [holder.person for holders in holders_by_group.values() for holder in holders], at)
+            if holders_by_group
+            else {}
+        )
         return {
-            group: [holder for holder in holders if holder.person not in gone] or holders
-            for group, holders in found.items()
+            group: [holder for holder in holders if holder.person not in absent] or holders
+            for group, holders in holders_by_group.items()
         }
 
     def superior_of(self, group: str) -> str | None:
-        """Return the group above, None where there is none."""
+        """Return the superior group, or None if there is none."""
         try:
             return roles.superior_of(group)
         except DomainError:  # a diagram may name a group that the table of roles does not have
             return None
 
     def near(self, role: str, unit: str) -> str | None:
-        """Return the group of a role at a unit or at what it lies in."""
+        """Return the group of a role at a unit or at an area that contains the unit."""
         try:
             return roles.near(role, unit)
         except DomainError:
@@ -69,10 +73,10 @@ class OrganizationPositions:
 
 
 class Remembered:
-    """Positions that ask once for each group, and for many together: for one moment, in one transaction."""
+    """Caches and batches position lookups, for one moment and within one transaction."""
 
     def __init__(self, positions: Positions, session: Session, at: dt.datetime, expected: Iterable[str] = ()) -> None:
-        """Args: `expected` are the groups that will be asked for, so that one question finds the holders of all."""
+        """Create the cache. `expected` lists the groups that will be needed, so that one query loads them all."""
         self._positions = positions
         self._session = session
         self._at = at
@@ -83,19 +87,21 @@ class Remembered:
     def holders_of(self, group: str) -> Sequence[Holder]:
         """Return who may act in the group."""
         if group not in self._holders:
-            asked = {group, *self._expected} - self._holders.keys()
-            found = self._positions.holders_of(self._session, asked, self._at)
-            self._holders |= {each: found.get(each, ()) for each in asked}
-            # Who asks for one above a group asks for those above the others, too.
-            self._expected = {above for each in asked if (above := self.superior_of(each)) is not None}
+            missing_groups = {group, *self._expected} - self._holders.keys()
+            holders_by_group = self._positions.holders_of(self._session, missing_groups, self._at)
+            self._holders |= {position: holders_by_group.get(position, ()) for position in missing_groups}
+            # A caller that needs one group's superior will also need the superiors of the others.
+            self._expected = {
+                superior for position in missing_groups if (superior := self.superior_of(position)) is not None
+            }
         return self._holders[group]
 
     def superior_of(self, group: str) -> str | None:
-        """Return the group above."""
+        """Return the superior group."""
         if group not in self._above:
             self._above[group] = self._positions.superior_of(group)
         return self._above[group]
 
     def near(self, role: str, unit: str) -> str | None:
-        """Return the group of a role at a unit or at what it lies in."""
+        """Return the group of a role at a unit or at an area that contains the unit."""
         return self._positions.near(role, unit)

@@ -1,4 +1,4 @@
-"""The positions of a province, cluster or body to choose from, found by title and office."""
+"""Searches the positions of a province, cluster or body by title and office."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from workflows.organization.positions.titles import position_titles
 from workflows.organization.search_index import has_words, spaced, typed_words
 
 
-def find_places(session: Session, text: str, homes: Collection[str], *, may: Callable[[str], bool]) -> list[str]:
-    """Return the positions at these units, and at the open offices below them, that have what was typed.
+def find_places(session: Session, text: str, units: Collection[str], *, may: Callable[[str], bool]) -> list[str]:
+    """Return the positions at these units, and at the open offices below them, that match the search text.
 
     Args:
-        session: Where.
+        session: The database session.
         text: Parts of title or office, in any order, in Thai or English.
-        homes: Provinces, clusters or bodies.
-        may: Tells of a position whether it can be chosen.
+        units: Provinces, clusters or bodies.
+        may: Returns whether a position can be chosen.
     """
-    wanted = select(Position.code).join(Unit, Unit.code == Position.unit).where(Unit.closed_at.is_(None))
-    wanted = wanted.where(or_(Unit.code.in_(homes), Unit.parent.in_(homes))).order_by(Unit.name_order, Position.code)
-    codes = session.scalars(wanted).all()
+    query = select(Position.code).join(Unit, Unit.code == Position.unit).where(Unit.closed_at.is_(None))
+    query = query.where(or_(Unit.code.in_(units), Unit.parent.in_(units))).order_by(Unit.name_order, Position.code)
+    codes = session.scalars(query).all()
     words = typed_words(text)
     thai, english = (position_titles(session, codes, language=language) for language in ("th", "en"))
-    found = [code for code in codes if has_words(words, spaced(fold(f"{thai[code]} {english[code]}"))) and may(code)]
-    begun = fold(text.strip())
-    # Whoever types the name of an office means that one, and not the head of it.
+    matches = [code for code in codes if has_words(words, spaced(fold(f"{thai[code]} {english[code]}"))) and may(code)]
+    prefix = fold(text.strip())
+    # Prefix matches come first: a user who types an office's name means that office, not its head.
     return sorted(
-        found, key=lambda code: not (fold(thai[code]).startswith(begun) or fold(english[code]).startswith(begun))
+        matches, key=lambda code: not (fold(thai[code]).startswith(prefix) or fold(english[code]).startswith(prefix))
     )

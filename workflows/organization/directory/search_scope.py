@@ -1,4 +1,4 @@
-"""Which units and people a user finds with the global search."""
+"""Decides which units and people a user can find with the global search."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class DirectoryAccess(Access):
 
     @property
     def people(self) -> Among:
-        """Whom the user finds. A province's staff also find the staff of the offices in it."""
+        """The people whom the user can find. A province's staff also find the staff of the offices in it."""
         units = tuple(sorted(self.homes | self.offices))
         if self._reads_everybody:
             return Among(others=Others.EVERYBODY)
@@ -32,14 +32,14 @@ class DirectoryAccess(Access):
 
     @property
     def headed_units(self) -> ColumnElement[bool]:
-        """The condition for the units whose page the user opens."""
+        """The SQL condition for the units whose page the user may open."""
         if administers(self.groups):
             return true()
         headed = [unit for unit in self.homes | self.offices if is_head_of(self.groups, unit)]
         return Unit.code.in_(headed) | Unit.parent.in_([unit for unit in headed if unit in provinces()])
 
     def opens(self, person: Candidate) -> bool:
-        """Tell whether the user opens a person's record."""
+        """Return whether the user may open a person's record."""
         units = {split_group(post.position)[1] for post in person.posts if post.acting is None}
         units |= {province_of(unit) or unit for unit in units}
         return self._reads_everybody or any(is_head_of(self.groups, unit) for unit in units)
@@ -57,7 +57,7 @@ def find_units(session: Session, terms: Terms, *conditions: ColumnElement[bool],
 
 
 def readable_units(access: Access, may_read: Callable[[str], bool]) -> list[str]:
-    """Return the provinces and clusters that pass a permission, the user's own first."""
+    """Return the provinces and clusters that `may_read` accepts, with the user's own first."""
     homes = access.homes
     return sorted(filter(may_read, (*provinces(), *clusters())), key=lambda unit: unit not in homes)
 

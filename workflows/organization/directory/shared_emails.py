@@ -1,4 +1,7 @@
-"""Who else has an address for mail: offices share some (saraban@…), others are a slip of whoever typed them."""
+"""Finds people who have the same email address.
+
+Offices share some addresses (saraban@…) on purpose, while other duplicates are typing mistakes.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ EMAIL_ADDRESS: Final = re.compile(r"[^@\s]{1,64}@[^@\s.]{1,63}(\.[^@\s.]{1,63}){
 
 
 def others_at(session: Session, email: str, at: dt.datetime, *, without: str = "", limit: int = 4) -> Sequence[str]:
-    """Return the names of others who have this address and have not left, some of them."""
-    there = select(Person.name).where(Person.email == address_of(email), Person.id != without)
-    present = or_(Person.left_at.is_(None), Person.left_at > at)
-    return session.scalars(there.where(present).order_by(Person.name_order, Person.id).limit(limit)).all()
+    """Return the names of up to `limit` other people who have this email address and have not left."""
+    query = select(Person.name).where(Person.email == address_of(email), Person.id != without)
+    has_not_left = or_(Person.left_at.is_(None), Person.left_at > at)
+    return session.scalars(query.where(has_not_left).order_by(Person.name_order, Person.id).limit(limit)).all()

@@ -1,4 +1,4 @@
-"""Who works in offices: the people of one, how many there are in many, and all terms of one person."""
+"""Queries that list and count offices, their staff, and the terms of a person or position."""
 
 from __future__ import annotations
 
@@ -35,183 +35,203 @@ _TERMS: Final = (Holding, ActingOrder)
 class Member:
     """Somebody who holds a position at an office, today or later."""
 
+    # The id of the appointment.
     holding: int
     person: str
     name: str
     position: str
-    title: str  # of the job, as typed
+    title: str  # the job title, as typed
     start: dt.datetime
     end: dt.datetime | None
 
 
 @dataclass(frozen=True, slots=True)
 class OfficeFilter:
-    """Which offices of a unit: of one kind, with some text in the name, closed ones too."""
+    """Selects a unit's offices by kind and by text in the name. `closed` includes closed offices."""
 
     kind: UnitKind | None = None
     text: str = ""
     closed: bool = False
 
 
-def count_offices(session: Session, parent: str, wanted: OfficeFilter) -> int:
+def count_offices(session: Session, parent: str, office_filter: OfficeFilter) -> int:
     """Return how many offices below a unit there are."""
-    return session.scalar(select(func.count()).select_from(Unit).where(*_below(session, parent, wanted))) or 0
+    return session.scalar(select(func.count()).select_from(Unit).where(*_below(session, parent, office_filter))) or 0
 
 
-def offices_below(session: Session, parent: str, wanted: OfficeFilter, *, limit: int, skip: int = 0) -> Sequence[Unit]:
+def offices_below(
+    session: Session, parent: str, office_filter: OfficeFilter, *, limit: int, skip: int = 0
+) -> Sequence[Unit]:
     """Return a page of the offices below a unit, by kind and name."""
-    kinds = case({kind: place for place, kind in enumerate(UnitKind)}, value=Unit.kind)
-    below = select(Unit).where(*_below(session, parent, wanted))
-    page = below.order_by(Unit.closed_at.is_not(None), kinds, Unit.name_order, Unit.code).offset(skip).limit(limit)
+    kind_order = case({kind: rank for rank, kind in enumerate(UnitKind)}, value=Unit.kind)
+    query = select(Unit).where(*_below(session, parent, office_filter))
+    page = query.order_by(Unit.closed_at.is_not(None), kind_order, Unit.name_order, Unit.code).offset(skip).limit(limit)
     return session.scalars(page).all()
 
 
 def count_people(session: Session, units: Collection[str], at: dt.datetime) -> Mapping[str, int]:
-    """Return how many people hold positions at a moment at these units and in all that lies in them.
+    """Return how many people hold positions at a moment in each of these units, including its subunits.
 
-    Each person counts once for a unit, whatever they hold there; units without anybody are missing.
+    A person with several positions in a unit counts once. Units without any people are omitted.
     """
     people = func.count(Holding.person_id.distinct())
-    everybody = select(literal(NATION), people).where(covers(Holding, at))  # all units lie in it
+    # The nation contains all units.
+    national_count = select(literal(NATION), people).where(covers(Holding, at))
     members = select(ClusterMembership.cluster, ClusterMembership.province)
     members = members.where(ClusterMembership.cluster.in_(units), covers(ClusterMembership, at))
-    itself = select(Unit.code.label("area"), Unit.code.label("unit")).where(Unit.code.in_({*units} - {NATION}))
-    begin = union_all(itself, members).subquery()
-    inside = select(begin.c.area, begin.c.unit).cte("inside", recursive=True)
+    requested_units = select(Unit.code.label("area"), Unit.code.label("unit")).where(Unit.code.in_({*units} - {NATION}))
+    roots = union_all(requested_units, members).subquery()
+    inside = select(roots.c.area, roots.c.unit).cte("inside", recursive=True)
     inside = inside.union(select(inside.c.area, Unit.code).join(inside, Unit.parent == inside.c.unit))
-    counted = (
+    counts_by_area = (
         select(inside.c.area, people)
         .join(Position, Position.unit == inside.c.unit)
         .join(Holding, Holding.position == Position.code)
         .where(covers(Holding, at))
         .group_by(inside.c.area)
     )
-    found = union_all(counted, everybody) if NATION in units else counted
-    return dict(session.execute(found).all())
+    query = union_all(counts_by_area, national_count) if NATION in units else counts_by_area
+    return dict(session.execute(query).all())
 
 
 def count_members(session: Session, positions: Collection[str], at: dt.datetime) -> int:
-    """Return how many lines `members_of` has on all pages."""
+    """Return how many rows `members_of` returns across all pages."""
     return session.scalar(select(func.count()).select_from(Holding).where(*_now_or_later(positions, at))) or 0
 
 
 def members_of(
     session: Session, positions: Sequence[str], at: dt.datetime, *, limit: int, skip: int = 0
 ) -> list[Member]:
-    """Return a page of those who hold these positions now or later: in the order of the positions, then by name."""
+    """Return a page of the current and future holders of these positions, ordered by position and then by name."""
     if not positions:
         return []
-    places = case({position: place for place, position in enumerate(positions)}, value=Holding.position)
-    held = (
+    position_order = case({position: rank for rank, position in enumerate(positions)}, value=Holding.position)
+    query = (
         select(Holding, Person.name)
         .join(Person, Person.id == Holding.person_id)
         .where(*_now_or_later(positions, at))
-        .order_by(places, Holding.valid_from > at, Person.name_order, Holding.id)
+        .order_by(position_order, Holding.valid_from > at, Person.name_order, Holding.id)
     )
-    return [_member(row, name) for row, name in session.execute(held.offset(skip).limit(limit))]
+    return [_member(row, name) for row, name in session.execute(query.offset(skip).limit(limit))]
 
 
 def terms_of(session: Session, person_id: str, *, limit: int = 100) -> tuple[list[Holding], list[ActingOrder]]:
     """Return the positions that a person holds, held or will hold, and the acting orders, the newest first."""
-    holdings = select(Holding).where(Holding.person_id == person_id).order_by(Holding.valid_from.desc(), Holding.id)
+    appointments = select(Holding).where(Holding.person_id == person_id).order_by(Holding.valid_from.desc(), Holding.id)
     orders = select(ActingOrder).where(ActingOrder.person_id == person_id)
     orders = orders.order_by(ActingOrder.valid_from.desc(), ActingOrder.id)
-    return list(session.scalars(holdings.limit(limit))), list(session.scalars(orders.limit(limit)))
+    return list(session.scalars(appointments.limit(limit))), list(session.scalars(orders.limit(limit)))
 
 
 def next_holding(session: Session, person_id: str, at: dt.datetime) -> Holding | None:
-    """Return the next position that a person will hold, None where none is known."""
+    """Return a person's next future appointment, or None."""
     return next_holdings(session, [person_id], at).get(person_id)
 
 
 def next_holdings(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, Holding]:
-    """Return the next position that each of these people will hold; for whom none is known is missing."""
-    ahead = select(Holding).where(Holding.person_id.in_(people), comes_later(at))
-    found = session.scalars(ahead.order_by(Holding.valid_from.desc(), Holding.id.desc()))
-    return {holding.person_id: holding for holding in found}  # the earliest comes last
+    """Return the next future appointment of each of these people. People without one are omitted."""
+    query = select(Holding).where(Holding.person_id.in_(people), comes_later(at))
+    appointments = session.scalars(query.order_by(Holding.valid_from.desc(), Holding.id.desc()))
+    # The earliest comes last, so it wins.
+    return {appointment.person_id: appointment for appointment in appointments}
 
 
 def first_days(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, dt.datetime]:
-    """Return when those of these people begin who hold no position yet."""
-    ahead = next_holdings(session, people, at)
-    here = set(session.scalars(select(Holding.person_id).where(Holding.person_id.in_(ahead), covers(Holding, at))))
-    return {person: holding.valid_from for person, holding in ahead.items() if person not in here}
+    """Return the start of the next appointment for each of these people who holds no position yet."""
+    upcoming = next_holdings(session, people, at)
+    current_holders = set(
+        session.scalars(select(Holding.person_id).where(Holding.person_id.in_(upcoming), covers(Holding, at)))
+    )
+    return {person: appointment.valid_from for person, appointment in upcoming.items() if person not in current_holders}
 
 
 def count_terms(session: Session, position: str) -> int:
-    """Return how many lines `terms_in` has on all pages."""
-    counted = (select(func.count()).select_from(table).where(table.position == position) for table in _TERMS)
-    return sum(session.scalar(count) or 0 for count in counted)
+    """Return how many rows `terms_in` returns across all pages."""
+    queries = (select(func.count()).select_from(table).where(table.position == position) for table in _TERMS)
+    return sum(session.scalar(query) or 0 for query in queries)
 
 
 def terms_in(
     session: Session, position: str, at: dt.datetime, *, limit: int, skip: int = 0
 ) -> list[Holding | ActingOrder]:
-    """Return a page of all holdings of a position and orders for it: those that are not over first, by date."""
-    lines = union_all(
+    """Return a page of a position's appointments and acting orders: unexpired ones first, then by date."""
+    all_terms = union_all(
         *(
             select(
-                literal(table.__tablename__).label("kind"), table.id, table.valid_from,
+                literal(table.__tablename__).label("kind"),
+                table.id,
+                table.valid_from,
                 and_(table.valid_to.is_not(None), table.valid_to <= at).label("over"),
             ).where(table.position == position)
             for table in _TERMS
         )
-    ).subquery()  # fmt: skip
-    page = select(lines.c.kind, lines.c.id).order_by(lines.c.over, lines.c.valid_from.desc(), lines.c.id.desc())
-    found = session.execute(page.offset(skip).limit(limit)).all()
+    ).subquery()
+    page = select(all_terms.c.kind, all_terms.c.id).order_by(
+        all_terms.c.over, all_terms.c.valid_from.desc(), all_terms.c.id.desc()
+    )
+    page_keys = session.execute(page.offset(skip).limit(limit)).all()
     rows: dict[tuple[str, int], Holding | ActingOrder] = {}
     for table in _TERMS:
-        keys = [key for kind, key in found if kind == table.__tablename__]
-        some: list[Holding | ActingOrder] = []
-        some += session.scalars(select(table).where(table.id.in_(keys)))
-        rows |= {(table.__tablename__, row.id): row for row in some}
-    return [rows[kind, key] for kind, key in found]
+        keys = [key for kind, key in page_keys if kind == table.__tablename__]
+        terms: list[Holding | ActingOrder] = []
+        terms += session.scalars(select(table).where(table.id.in_(keys)))
+        rows |= {(table.__tablename__, row.id): row for row in terms}
+    return [rows[kind, key] for kind, key in page_keys]
 
 
 def present_in(
     session: Session, positions: Collection[str], at: dt.datetime, *, most: int
 ) -> tuple[list[Holding | ActingOrder], Mapping[str, int]]:
-    """Return who is in these positions now, a few of each, and how many there are in all."""
+    """Return the first few current terms of each position, and each position's total number of current terms."""
     rows: list[Holding | ActingOrder] = []
     counts: Counter[str] = Counter()
     for table in _TERMS:
-        here = (table.position.in_(positions), covers(table, at))
-        place = func.row_number().over(partition_by=table.position, order_by=(table.valid_from, table.id))
-        numbered = select(table.id, place.label("place")).where(*here).subquery()
-        few = select(table).join(numbered, numbered.c.id == table.id).where(numbered.c.place <= most)
-        rows += session.scalars(few.order_by(table.valid_from, table.id))
-        counted = select(table.position, func.count()).where(*here).group_by(table.position)
-        counts.update(dict(session.execute(counted).all()))
+        is_current = (table.position.in_(positions), covers(table, at))
+        row_number = func.row_number().over(partition_by=table.position, order_by=(table.valid_from, table.id))
+        numbered = select(table.id, row_number.label("place")).where(*is_current).subquery()
+        first_terms = select(table).join(numbered, numbered.c.id == table.id).where(numbered.c.place <= most)
+        rows += session.scalars(first_terms.order_by(table.valid_from, table.id))
+        count_query = select(table.position, func.count()).where(*is_current).group_by(table.position)
+        counts.update(dict(session.execute(count_query).all()))
     return rows, counts
 
 
 def people_named(session: Session, name: str, at: dt.datetime) -> Sequence[Candidate]:
-    """Return the people of this name, also who have left, however title and blanks are written."""
-    wanted = name_key(name)
-    if not wanted.family:
+    """Return the people with this name, ignoring titles and spacing. People who have left are included."""
+    search_key = name_key(name)
+    if not search_key.family:
         return []
-    found = find_people(session, name, Among(others=Others.EVERYBODY, left=True), at)
-    return [one for one in found.people if name_key(one.name) == wanted]
+    matches = find_people(session, name, Among(others=Others.EVERYBODY, left=True), at)
+    return [candidate for candidate in matches.people if name_key(candidate.name) == search_key]
 
 
-def _below(session: Session, parent: str, wanted: OfficeFilter) -> Iterator[ColumnElement[bool]]:
+def _below(session: Session, parent: str, office_filter: OfficeFilter) -> Iterator[ColumnElement[bool]]:
+    """Yield the SQL conditions for the offices that are listed below a unit and match a filter."""
     units = None if province_of(parent) else staffed_units(session)
     if units is not None and (parent == NATION or parent in units):
         yield Unit.code.in_(units - {parent})
     else:
         yield Unit.parent == parent
-    if not wanted.closed:
+    if not office_filter.closed:
         yield Unit.closed_at.is_(None)
-    if wanted.kind is not None:
-        yield Unit.kind == wanted.kind
-    for word in tidy(wanted.text).split():
+    if office_filter.kind is not None:
+        yield Unit.kind == office_filter.kind
+    for word in tidy(office_filter.text).split():
         yield or_(*(name.icontains(word, autoescape=True) for name in (Unit.name_th, Unit.name_en)))
 
 
 def _now_or_later(positions: Collection[str], at: dt.datetime) -> tuple[ColumnElement[bool], ...]:
-    begun = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    return Holding.position.in_(positions), or_(Holding.valid_to.is_(None), Holding.valid_to > at), begun
+    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
+    return Holding.position.in_(positions), or_(Holding.valid_to.is_(None), Holding.valid_to > at), is_not_cancelled
 
 
-def _member(row: Holding, name: str) -> Member:
-    return Member(row.id, row.person_id, name, row.position, row.title, row.valid_from, row.valid_to)
+def _member(appointment: Holding, name: str) -> Member:
+    return Member(
+        appointment.id,
+        appointment.person_id,
+        name,
+        appointment.position,
+        appointment.title,
+        appointment.valid_from,
+        appointment.valid_to,
+    )

@@ -1,4 +1,4 @@
-"""Whom the words of a search among tasks name: people by their names, positions by title, office and province."""
+"""Matches the words of a task search to people by name, and to positions by title, office and province."""
 
 from __future__ import annotations
 
@@ -22,23 +22,29 @@ _known: WeakKeyDictionary[Engine, tuple[object, Mapping[str, str]]] = WeakKeyDic
 
 
 def named_by(session: Session, text: str) -> tuple[Named, ...]:
-    """Return whom each word of a search names; two letters stand in nearly every title, and name no position."""
+    """Return the people and positions that each word of a search matches.
+
+    A word of two letters occurs in nearly every title, so it matches no position.
+    """
     titles = _titles(session)
     return tuple(Named(word, people_called(session, word), _positions(titles, word)) for word in sought_words(text))
 
 
 def _positions(titles: Mapping[str, str], word: str) -> frozenset[str]:
-    has = map(contains, titles.values(), repeat(word))
-    return frozenset(compress(titles, has) if len(word) >= PART else ())
+    match_flags = map(contains, titles.values(), repeat(word))
+    return frozenset(compress(titles, match_flags) if len(word) >= PART else ())
 
 
 def _titles(session: Session) -> Mapping[str, str]:
-    """Return the words of all positions; a process makes them anew only when one was added, or an office renamed."""
+    """Return the searchable text of every position. It is cached until a position is added or an office renamed."""
     connection = session.connection()
-    state = _STATE.row(connection, {})
-    assert state is not None
-    known = _known.get(connection.engine)
-    if known is None or known[0] != state:
-        hear_of_names(session, state["renamed"] or 0)
-        known = _known[connection.engine] = state, position_words(session, session.scalars(select(Position.code)).all())
-    return known[1]
+    version = _STATE.row(connection, {})
+    assert version is not None
+    cached = _known.get(connection.engine)
+    if cached is None or cached[0] != version:
+        hear_of_names(session, version["renamed"] or 0)
+        cached = _known[connection.engine] = (
+            version,
+            position_words(session, session.scalars(select(Position.code)).all()),
+        )
+    return cached[1]

@@ -1,4 +1,4 @@
-"""Positions that the process needs and that nobody holds: today, or on a day that is known to come."""
+"""Finds positions that the planning process needs but nobody holds, today or on a future day."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from workflows.organization.structure.installation_scope import served_units
 from workflows.organization.units import members_at
 
 UNNEEDED: Final = frozenset({"deputy_governor", "auditor"})
-"""Roles without which every plan goes its way."""
+"""Roles that no plan needs in order to proceed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Vacancy:
-    """A position without anybody; `last` is who held it before, and `since` when that ended."""
+    """A vacant position. `last` is the name of its previous holder, and `since` is when they left it."""
 
     position: str
     unit: str
@@ -32,7 +32,7 @@ class Vacancy:
 
 
 def places_of(session: Session, area: str, at: dt.datetime) -> tuple[str, ...] | None:
-    """Return the units that an area is made of, itself included; None stands for all of the nation."""
+    """Return an area and the units that it consists of, or None for the whole nation."""
     if area == NATION:
         return None
     if area in clusters():
@@ -43,30 +43,35 @@ def places_of(session: Session, area: str, at: dt.datetime) -> tuple[str, ...] |
 
 
 def vacancies(
-    session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool = False, limit: int,
+    session: Session,
+    places: Collection[str] | None,
+    at: dt.datetime,
+    *,
+    ahead: bool = False,
+    limit: int,
     skip: int = 0,
-) -> list[Vacancy]:  # fmt: skip
+) -> list[Vacancy]:
     """Return vacant positions at these units and at the offices of these provinces, by place and unit.
 
-    Of the offices in a province only those count whose data its plan asks for; a letter reaches who is invited.
-    `ahead` tells that the moment is still to come: then somebody has to be found for it.
+    An office in a province counts only if the plan needs its data, because an office that is merely invited can be
+    reached by letter. `ahead` means that `at` is in the future, so that a new holder has to be found.
     """
-    found = (
+    query = (
         select(Position.code, Position.unit)
         .join(Unit, Unit.code == Position.unit)
         .where(_is_vacant(session, places, at, ahead=ahead))
     )
-    rows = session.execute(found.order_by(_PLACE, Unit.code, Position.code).offset(skip).limit(limit)).all()
-    before = _last_holders(session, [position for position, _unit in rows], at)
-    return [Vacancy(position, unit, *before.get(position, ("", None))) for position, unit in rows]
+    rows = session.execute(query.order_by(_PLACE, Unit.code, Position.code).offset(skip).limit(limit)).all()
+    last_holders = _last_holders(session, [position for position, _unit in rows], at)
+    return [Vacancy(position, unit, *last_holders.get(position, ("", None))) for position, unit in rows]
 
 
 def count_vacancies(
     session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool = False
 ) -> Mapping[str, int]:
-    """Return how many positions are vacant, by province, cluster, region or nation; none where none is."""
-    counted = select(_PLACE, func.count()).select_from(Position).join(Unit, Unit.code == Position.unit).group_by(_PLACE)
-    return dict(session.execute(counted.where(_is_vacant(session, places, at, ahead=ahead))).all())
+    """Return the number of vacant positions by province, cluster, region or nation. Zero counts are omitted."""
+    query = select(_PLACE, func.count()).select_from(Position).join(Unit, Unit.code == Position.unit).group_by(_PLACE)
+    return dict(session.execute(query.where(_is_vacant(session, places, at, ahead=ahead))).all())
 
 
 def units_lacking(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
@@ -78,7 +83,7 @@ def units_lacking(session: Session, role: str, at: dt.datetime, *, limit: int) -
 
 
 def existing(session: Session, groups: Collection[str]) -> set[str]:
-    """Return those of some candidate groups that are positions of the organisation."""
+    """Return the candidate groups that are positions in the staff register."""
     return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
 
 
@@ -94,25 +99,27 @@ _PLACE: Final = case((Unit.kind.in_(IN_PROVINCES), Unit.parent), else_=Unit.code
 def _is_vacant(
     session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool
 ) -> ColumnElement[bool]:
+    """Return the SQL condition for needed positions in these places that nobody holds or acts in."""
     needed = Position.role.not_in(UNNEEDED) & or_(Unit.kind.not_in(IN_PROVINCES), Unit.owes_data)
     if (served := served_units(session, at)) is not None:
         places = served if places is None else served.intersection(places)
-    here = true() if places is None else or_(Unit.code.in_(places), Unit.parent.in_(_provinces_among(places)))
-    return needed & Unit.closed_at.is_(None) & here & _nobody_in(at, ahead=ahead)
+    in_places = true() if places is None else or_(Unit.code.in_(places), Unit.parent.in_(_provinces_among(places)))
+    return needed & Unit.closed_at.is_(None) & in_places & _nobody_in(at, ahead=ahead)
 
 
 def _nobody_in(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
-    """Return the condition that nobody may act in a position: no holder, and nobody by an order of any kind.
+    """Return the SQL condition that a position has neither a holder nor anybody under an acting order.
 
-    Of a moment to come only who is in the place counts: whoever acts on behalf needs a holder who delegates.
+    For a future moment, only orders to act in the holder's place count, because acting on a holder's behalf requires a
+    holder who delegates.
     """
-    held, acted = (
+    appointments, orders = (
         select(table.id)
         .join(Person, Person.id == table.person_id)
         .where(table.position == Position.code, covers(table, at), or_(Person.left_at.is_(None), Person.left_at > at))
         for table in (Holding, ActingOrder)
     )
-    return ~held.exists() & ~acted.where(ActingOrder.kind == ActingKind.IN_PLACE if ahead else true()).exists()
+    return ~appointments.exists() & ~orders.where(ActingOrder.kind == ActingKind.IN_PLACE if ahead else true()).exists()
 
 
 def _provinces_among(places: Collection[str]) -> Sequence[str]:
@@ -122,11 +129,11 @@ def _provinces_among(places: Collection[str]) -> Sequence[str]:
 def _last_holders(
     session: Session, positions: Collection[str], at: dt.datetime
 ) -> dict[str, tuple[str, dt.datetime | None]]:
-    """Return who held these positions last, with the end; the latest row of each wins."""
-    held = (
+    """Return the name of each position's last holder, and the end of their appointment."""
+    query = (
         select(Holding.position, Person.name, Holding.valid_to)
         .join(Person, Person.id == Holding.person_id)
         .where(Holding.position.in_(positions), Holding.valid_to <= at, Holding.valid_to > Holding.valid_from)
         .order_by(Holding.valid_to)
     )
-    return {position: (name, end) for position, name, end in session.execute(held)}
+    return {position: (name, end) for position, name, end in session.execute(query)}

@@ -1,4 +1,4 @@
-"""Acting orders: somebody acts in a position from a moment to another, by an order with number and date."""
+"""Issues and withdraws acting orders, which let a person act in another position for a period."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from workflows.organization.safeguards.two_person_rule import guard
 
 
 class ActingKind(StrEnum):
-    """The ways to act for an office.
+    """The legal ways of acting in another person's position.
 
-    The first two are those of the State Administration Act 2534, sections 41–50 and 38–40.
+    The first two are defined by the State Administration Act 2534, sections 41–50 and 38–40.
     """
 
     IN_PLACE = "in_place"  # รักษาราชการแทน: nobody holds the office, or the holder cannot perform it
@@ -43,14 +43,14 @@ KIND_NAMES_EN: Final = {
 
 
 def signing_kind(kind: str, position: str) -> ActingKind:
-    """Return as what somebody acts, wherever it is said: for a head who is away that is รักษาราชการแทน."""
+    """Return the kind of acting to display. A substitute for an absent head is shown as รักษาราชการแทน."""
     role = find_role(split_group(position)[0])
     is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
     return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
 
 
 def in_the_place(position: str) -> ColumnElement[bool]:
-    """Return the condition on orders that they are รักษาราชการแทน in a position, by themselves or by an absence."""
+    """Return the SQL condition for a position's รักษาราชการแทน orders, including those from an absence."""
     kinds = [kind for kind in ActingKind if signing_kind(kind, position) is ActingKind.IN_PLACE]
     return (ActingOrder.position == position) & ActingOrder.kind.in_(kinds)
 
@@ -68,17 +68,17 @@ def make_order(
     actor: Actor,
     now: dt.datetime,
 ) -> ActingOrder:
-    """Write an acting order.
+    """Record an acting order.
 
     Raises:
         UnknownPerson: There is no such person.
         UnknownRole: There is no such position.
-        PeriodRefused: It ends before it begins.
-        OrderRefused: It has no number, the person has authority there already or is of another office, nobody is there
-            who could delegate, or somebody else is in the place already.
+        PeriodRefused: The order ends before it begins.
+        OrderRefused: The order has no number, the person already has authority in the position or belongs to another
+            office, there is no holder to delegate, or somebody else already acts in the holder's place.
     """
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
-        guard(session, actor, "acting_order")  # a holder names their own substitute alone
+        guard(session, actor, "acting_order")  # Holders need no approval to name their own substitute.
     get_person(session, person_id)
     get_position(session, position)
     lock(session, select(Position.code).where(Position.code == position))
@@ -86,10 +86,10 @@ def make_order(
     if not number.strip() and kind is not ActingKind.AWAY:
         raise OrderRefused("Expected the number of the order, but there is none.")
     for table in (Holding, ActingOrder):
-        same = select(table.id).where(
+        overlapping = select(table.id).where(
             table.person_id == person_id, table.position == position, overlaps(table, start, end)
         )
-        if session.scalar(same.limit(1)) is not None:
+        if session.scalar(overlapping.limit(1)) is not None:
             raise OrderRefused(
                 f"Expected a person who has no authority in {position} yet, but {person_id} has.",
                 position=position,
@@ -100,27 +100,35 @@ def make_order(
     if actor.id != SYSTEM.id:
         expect_able(session, person_id, position, start, end)
     order = ActingOrder(
-        person_id=person_id, position=position, kind=kind, number=number.strip(), dated=dated, valid_from=start,
-        valid_to=end, recorded_at=now, recorded_by=actor.id, end_reason="",
-    )  # fmt: skip
+        person_id=person_id,
+        position=position,
+        kind=kind,
+        number=number.strip(),
+        dated=dated,
+        valid_from=start,
+        valid_to=end,
+        recorded_at=now,
+        recorded_by=actor.id,
+        end_reason="",
+    )
     session.add(order)
     session.flush()
     return order
 
 
 def lock(session: Session, rows: Select[str]) -> None:
-    """Let others wait who write who acts for whom there: two who do so at the same moment see each other."""
+    """Lock the selected rows, so that concurrent transactions that name substitutes see each other's changes."""
     session.execute(rows.order_by(rows.selected_columns[0]).with_for_update(key_share=True))
 
 
 def withdraw_order(
     session: Session, order_id: int, *, end: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> ActingOrder:
-    """Let an acting order end at a moment, at once or earlier than it says; the row stays.
+    """End an acting order early, either now or at another moment. The row is kept.
 
     Raises:
         UnknownRecord: There is no such order.
-        PeriodRefused: It would end before it begins or after the end that it has, or no reason is given.
+        PeriodRefused: The new end is before the order's start or after its current end, or no reason is given.
     """
     guard(session, actor, "dismiss")
     order = session.get(ActingOrder, order_id)
@@ -132,11 +140,11 @@ def withdraw_order(
 
 
 def expect_able(session: Session, person_id: str, position: str, start: dt.datetime, end: dt.datetime | None) -> None:
-    """Refuse somebody who may not act in a position when an order is to begin, or not as long as it is to last.
+    """Check that a person is eligible to act in a position for the whole period of an order.
 
     Raises:
-        OrderRefused: They may only later (`why` is "date", with `since`), not so long ("beyond", with
-            `until`), or not at all ("office").
+        OrderRefused: The person is eligible only later (`why` is "date", with `since`), not for long enough ("beyond",
+            with `until`), or not at all ("office").
     """
     since = first_able(session, person_id, position, start)
     if since is None:
@@ -167,6 +175,7 @@ def expect_able(session: Session, person_id: str, position: str, start: dt.datet
 
 
 def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None) -> None:
+    """Check that a delegation has a holder, and that only one person at a time acts in a holder's place."""
     if kind is not ActingKind.IN_PLACE:
         delegators = select(Holding.id).where(Holding.position == position, overlaps(Holding, start, end))
         if session.scalar(delegators.limit(1)) is None:
@@ -176,12 +185,12 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
     if signing_kind(kind, position) is not ActingKind.IN_PLACE:
         return
     others = select(ActingOrder).where(in_the_place(position), overlaps(ActingOrder, start, end))
-    taken = session.scalars(others.limit(1)).first()
-    if taken is not None:
+    other = session.scalars(others.limit(1)).first()
+    if other is not None:
         raise OrderRefused(
-            f"Expected one person in the place of {position} at a time, but {taken.person_id} is, by {taken.number}.",
+            f"Expected one person in the place of {position} at a time, but {other.person_id} is, by {other.number}.",
             position=position,
-            by=taken.person_id,
+            by=other.person_id,
             why="taken",
-            order=taken.id,
+            order=other.id,
         )

@@ -1,4 +1,4 @@
-"""Who holds a position from when to when: register a person, appoint, end a holding; nothing is ever deleted."""
+"""Registers people, appoints them to positions and ends their appointments. Nothing is ever deleted."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ from workflows.organization.safeguards.two_person_rule import guard
 
 
 def register_person(session: Session, name: str, *, email: str | None = None, person_id: str | None = None) -> Person:
-    """Write a person under an id that says nothing about them, unless one is given.
+    """Add a person to the staff register. They get a random id unless `person_id` is given.
 
     Raises:
-        UnknownPerson: The id is the engine's own, or the name is empty.
+        UnknownPerson: The id is the system actor's, or the name is empty.
     """
     if person_id == SYSTEM.id:
         raise UnknownPerson("Expected an id that is not the engine's, but got that one.")
@@ -44,21 +44,21 @@ def register_person(session: Session, name: str, *, email: str | None = None, pe
 
 def register_people(
     session: Session,
-    wanted: Sequence[tuple[str, str | None]],
+    names_and_emails: Sequence[tuple[str, str | None]],
     *,
     ids: Sequence[str] = (),
     reusing: Sequence[Person] = (),
 ) -> Sequence[Person]:
-    """Write people by name and address, all at once. A record in `reusing` is reopened for a person of its name.
+    """Add several people to the staff register. A record in `reusing` is reopened for a person with the same name.
 
     Raises:
         UnknownPerson: A name is empty.
     """
-    if not all(name.strip() for name, _email in wanted):
+    if not all(name.strip() for name, _email in names_and_emails):
         raise UnknownPerson("Expected a name, but got none.")
-    keys = ids or [secrets.token_hex(8) for _ in wanted]
+    keys = ids or [secrets.token_hex(8) for _ in names_and_emails]
     unused, people = {person.name: person for person in reusing}, []
-    for key, (name, email) in zip(keys, wanted, strict=True):
+    for key, (name, email) in zip(keys, names_and_emails, strict=True):
         person = unused.pop(tidy(name), None) or Person(id=key, name=tidy(name))
         person.email, person.left_at = address_of(email), None
         people.append(person)
@@ -68,7 +68,7 @@ def register_people(
 
 
 def address_of(email: str | None) -> str | None:
-    """Return an address for mail as the register has it: in small letters, so that people are found by it."""
+    """Return an email address as the register stores it: in lower case, so that lookups match."""
     return (email or "").strip().lower() or None
 
 
@@ -83,10 +83,10 @@ def correct_person(
     now: dt.datetime,
     by_list: bool = False,
 ) -> Person:
-    """Correct the name and the address for mail; the earlier name stays known, the earlier address does not.
+    """Correct a person's name and email address. The history keeps the old name, but not the old address.
 
     Raises:
-        UnknownPerson: There is none, or the name is empty.
+        UnknownPerson: There is no such person, or the name is empty.
     """
     guard(session, actor, "appoint", "account_access")
     person = get_person(session, person_id)
@@ -101,43 +101,43 @@ def get_person(session: Session, person_id: str) -> Person:
     """Return a person.
 
     Raises:
-        UnknownPerson: There is none.
+        UnknownPerson: There is no such person.
     """
-    found = session.get(Person, person_id)
-    if found is None:
+    person = session.get(Person, person_id)
+    if person is None:
         raise UnknownPerson(f"Expected a person of the register, but {person_id!r} is none.", person=person_id)
-    return found
+    return person
 
 
 def leave(
     session: Session, person_id: str, *, at: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> None:
-    """Let a person do nothing any more from a moment on: everything that they hold or act in ends then.
+    """Record that a person leaves, which ends all their appointments, acting orders and permissions at `at`.
 
-    Of a moment that is past, `now` tells when that is written: what they have done until then stays theirs.
+    If `at` is in the past, pass the time of recording as `now`. What the person did until then stays valid.
 
     Raises:
-        UnknownPerson: There is none.
-        PeriodRefused: Nobody says why.
+        UnknownPerson: There is no such person.
+        PeriodRefused: No reason is given.
     """
     guard(session, actor, "dismiss")
     person = get_person(session, person_id)
     if not reason.strip():
         raise PeriodRefused("Expected a reason for the end, but there is none.")
     person.left_at = at
-    rows: list[Holding | ActingOrder] = []
+    terms: list[Holding | ActingOrder] = []
     for table in (Holding, ActingOrder):
-        still = or_(table.valid_to.is_(None), table.valid_to > at)
-        rows += session.scalars(select(table).where(table.person_id == person_id, still))
-    for row in rows:
-        if isinstance(row, Holding) or row.absence_id is None:  # others end with the absence (`dependent_terms.py`)
-            bring_to_end(row, max(at, row.valid_from), reason, actor, now=now, how=How.LEFT)
+        is_unexpired = or_(table.valid_to.is_(None), table.valid_to > at)
+        terms += session.scalars(select(table).where(table.person_id == person_id, is_unexpired))
+    for term in terms:
+        if isinstance(term, Holding) or term.absence_id is None:  # other orders end with their absence
+            bring_to_end(term, max(at, term.valid_from), reason, actor, now=now, how=How.LEFT)
     session.flush()
 
 
 @dataclass(frozen=True, slots=True)
 class Appointment:
-    """Somebody who is to hold a position."""
+    """An appointment that has not been stored yet."""
 
     person_id: str
     position: str
@@ -153,10 +153,10 @@ def get_position(session: Session, code: str) -> Position:
     Raises:
         UnknownRole: The unit has no such position.
     """
-    found = session.get(Position, code)
-    if found is None:
+    position = session.get(Position, code)
+    if position is None:
         raise _no_position(code)
-    return found
+    return position
 
 
 def _no_position(code: str) -> UnknownRole:
@@ -175,108 +175,124 @@ def appoint(
     actor: Actor,
     now: dt.datetime,
 ) -> Holding:
-    """Let a person hold a position from a moment up to another.
+    """Appoint a person to a position for a period.
 
     Args:
-        session: Where.
-        person_id: Who.
-        position: Which, `role@unit`.
-        start: From when on.
-        end: Until when; for good, unless given.
-        title: Of the job, as people write it: นักวิเคราะห์นโยบายและแผนชำนาญการ.
-        replaces: The holding that it follows: what that person has left undone goes to this one.
-        actor: Who says so.
-        now: When.
+        session: The database session.
+        person_id: The person to appoint.
+        position: The position, as `role@unit`.
+        start: The start of the appointment.
+        end: The end of the appointment, or None if it is open-ended.
+        title: The job title, such as นักวิเคราะห์นโยบายและแผนชำนาญการ.
+        replaces: The id of the predecessor's appointment. The predecessor's open tasks go to the new holder.
+        actor: The person who makes the appointment.
+        now: The current time.
 
     Raises:
         OfficeRefused: The office is closed.
         UnknownPerson: There is no such person.
         UnknownRole: There is no such position.
-        PeriodRefused: It ends before it begins.
-        PositionTaken: The same person holds it then, or another one whom there can be only one of.
+        PeriodRefused: The appointment ends before it begins.
+        PositionTaken: The person already holds the position then, or it allows only one holder and has one.
     """
-    wanted = Appointment(person_id, position, start, end, title, replaces)
-    (holding,) = appoint_all(session, [wanted], actor=actor, now=now)
-    return holding
+    proposal = Appointment(person_id, position, start, end, title, replaces)
+    (appointment,) = appoint_all(session, [proposal], actor=actor, now=now)
+    return appointment
 
 
 def appoint_all(
-    session: Session, wanted: Sequence[Appointment], *, actor: Actor, now: dt.datetime
+    session: Session, proposals: Sequence[Appointment], *, actor: Actor, now: dt.datetime
 ) -> Sequence[Holding]:
-    """Let people hold positions, all of them or none: as `appoint`, with a handful of questions however many they are.
+    """Make several appointments like `appoint`, either all or none, with only a few queries in total.
 
     Raises:
         OfficeRefused: An office is closed.
         UnknownPerson: There is no such person.
         UnknownRole: There is no such position.
-        PeriodRefused: One ends before it begins.
-        PositionTaken: The same person holds it then, or another one whom there can be only one of.
+        PeriodRefused: An appointment ends before it begins.
+        PositionTaken: A person already holds the position then, or it allows only one holder and has one.
     """
     guard(session, actor, "appoint")
-    if not wanted:
+    if not proposals:
         return []
-    _check_people(session, {one.person_id for one in wanted})
-    _let_return(session, wanted, actor, now)
-    roles = _roles_of(session, {one.position for one in wanted})
-    there = _rivals(session, wanted, roles)
-    made = []
-    for one in wanted:
-        check_period(one.start, one.end)
-        rivals = there[one.position, "" if roles[one.position].sole else one.person_id]
-        if (known := _leads_already(one, rivals)) is not None:
-            made.append(known)
+    _check_people(session, {proposal.person_id for proposal in proposals})
+    _let_return(session, proposals, actor, now)
+    roles = _roles_of(session, {proposal.position for proposal in proposals})
+    competing_by_key = _rivals(session, proposals, roles)
+    appointments = []
+    for proposal in proposals:
+        check_period(proposal.start, proposal.end)
+        competing = competing_by_key[proposal.position, "" if roles[proposal.position].sole else proposal.person_id]
+        if (existing := _leads_already(proposal, competing)) is not None:
+            appointments.append(existing)
             continue
-        _check_rivals(one, rivals)
-        holding = Holding(
-            person_id=one.person_id, position=one.position, valid_from=one.start, valid_to=one.end, recorded_at=now,
-            recorded_by=actor.id, end_reason="", title=" ".join(one.title.split()), replaces=one.replaces,
-        )  # fmt: skip
-        rivals.append(holding)
-        made.append(holding)
-    session.add_all(made)
+        _check_rivals(proposal, competing)
+        appointment = Holding(
+            person_id=proposal.person_id,
+            position=proposal.position,
+            valid_from=proposal.start,
+            valid_to=proposal.end,
+            recorded_at=now,
+            recorded_by=actor.id,
+            end_reason="",
+            title=" ".join(proposal.title.split()),
+            replaces=proposal.replaces,
+        )
+        competing.append(appointment)
+        appointments.append(appointment)
+    session.add_all(appointments)
     session.flush()
     head_clusters(
-        session, made, end=lambda one, at: bring_to_end(one, at, BECAUSE, actor, now=now), actor=actor, now=now
+        session,
+        appointments,
+        end=lambda predecessor, at: bring_to_end(predecessor, at, BECAUSE, actor, now=now),
+        actor=actor,
+        now=now,
     )
-    return made
+    return appointments
 
 
-def _leads_already(wanted: Appointment, rivals: Iterable[Holding]) -> Holding | None:
-    """Return what somebody has as governor already who is to head the cluster from the same day on."""
-    if split_group(wanted.position)[0] != HEAD:
+def _leads_already(proposal: Appointment, competing: Iterable[Holding]) -> Holding | None:
+    """Return the appointment as cluster head that the person already has, as governor, from the same start."""
+    if split_group(proposal.position)[0] != HEAD:
         return None
-    return next((one for one in rivals if (one.person_id, one.valid_from) == (wanted.person_id, wanted.start)), None)
+    return next(
+        (other for other in competing if (other.person_id, other.valid_from) == (proposal.person_id, proposal.start)),
+        None,
+    )
 
 
-def check_free(session: Session, wanted: Appointment, *, beside: int, now: dt.datetime) -> None:
-    """Refuse other dates of a holding with which it would meet another one.
+def check_free(session: Session, proposal: Appointment, *, beside: int, now: dt.datetime) -> None:
+    """Check that an appointment's new dates do not conflict with another appointment.
 
     Args:
-        session: Where.
-        wanted: The holding as it is to be.
-        beside: Its number.
-        now: When it is changed; whatever is over by then may be of a closed office.
+        session: The database session.
+        proposal: The appointment with its new dates.
+        beside: The id of the appointment that is being changed.
+        now: The current time. An appointment that is over by then may belong to a closed office.
 
     Raises:
-        OfficeRefused: The office is closed, and the holding would go on.
-        PeriodRefused: It ends before it begins.
-        PositionTaken: The same person holds it then, or another one whom there can be only one of.
+        OfficeRefused: The office is closed, and the appointment would continue.
+        PeriodRefused: The appointment ends before it begins.
+        PositionTaken: The person already holds the position then, or it allows only one holder and has one.
     """
-    check_period(wanted.start, wanted.end)
-    if wanted.end is None or wanted.end > now:
-        _roles_of(session, {wanted.position})
-    role = role_of(split_group(wanted.position)[0])
-    there = _rivals(session, [wanted], {wanted.position: role})
-    _check_rivals(wanted, [one for found in there.values() for one in found if one.id != beside])
+    check_period(proposal.start, proposal.end)
+    if proposal.end is None or proposal.end > now:
+        _roles_of(session, {proposal.position})
+    role = role_of(split_group(proposal.position)[0])
+    competing_by_key = _rivals(session, [proposal], {proposal.position: role})
+    _check_rivals(
+        proposal, [other for competing in competing_by_key.values() for other in competing if other.id != beside]
+    )
 
 
-def _check_rivals(wanted: Appointment, rivals: Iterable[Holding]) -> None:
-    for other in rivals:
-        if _meets(other, wanted):
+def _check_rivals(proposal: Appointment, competing: Iterable[Holding]) -> None:
+    for other in competing:
+        if _meets(other, proposal):
             raise PositionTaken(
-                f"Expected {wanted.position} to be free from {wanted.start.isoformat()}, "
+                f"Expected {proposal.position} to be free from {proposal.start.isoformat()}, "
                 f"but {other.person_id} holds it.",
-                position=wanted.position,
+                position=proposal.position,
                 by=other.person_id,
                 since=other.valid_from,
                 until=other.valid_to,
@@ -286,62 +302,62 @@ def _check_rivals(wanted: Appointment, rivals: Iterable[Holding]) -> None:
 def end_holding(
     session: Session, holding_id: int, *, end: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> Holding:
-    """Let a holding end at a moment; an end that was set before may be brought forward, never moved back.
+    """End an appointment at a moment. An existing end can be made earlier, but never later.
 
-    Of a moment that is past, `now` tells when that is written.
+    If `end` is in the past, pass the time of recording as `now`.
 
     Raises:
-        UnknownRecord: There is no such holding.
-        PeriodRefused: It would end before it begins or after the end that it has, or no reason is given.
+        UnknownRecord: There is no such appointment.
+        PeriodRefused: The new end is before the start or after the current end, or no reason is given.
     """
     guard(session, actor, "dismiss")
-    holding = get_holding(session, holding_id)
-    bring_to_end(holding, end, reason, actor, now=now)
+    appointment = get_holding(session, holding_id)
+    bring_to_end(appointment, end, reason, actor, now=now)
     session.flush()
-    return holding
+    return appointment
 
 
-def get_holding(session: Session, holding_id: int) -> Holding:
-    """Return a holding.
+def get_holding(session: Session, appointment_id: int) -> Holding:
+    """Return an appointment by its id.
 
     Raises:
-        UnknownRecord: There is none.
+        UnknownRecord: There is no such appointment.
     """
-    found = session.get(Holding, holding_id)
-    if found is None:
-        raise UnknownRecord(f"Expected a holding, but {holding_id} is none.", holding=holding_id)
-    return found
+    appointment = session.get(Holding, appointment_id)
+    if appointment is None:
+        raise UnknownRecord(f"Expected a holding, but {appointment_id} is none.", holding=appointment_id)
+    return appointment
 
 
 def check_period(start: dt.datetime, end: dt.datetime | None) -> None:
-    """Refuse a period that ends before it begins, or at once.
+    """Check that a period ends after it begins.
 
     Raises:
-        PeriodRefused: It does.
+        PeriodRefused: The period is empty or ends before it begins.
     """
     if end is not None and end <= start:
         raise PeriodRefused(f"Expected an end after {start.isoformat()}, but got {end.isoformat()}.")
 
 
 def _check_people(session: Session, people: Collection[str]) -> None:
-    known = set(session.scalars(select(Person.id).where(Person.id.in_(people))))
-    if missing := sorted(set(people) - known):
+    registered = set(session.scalars(select(Person.id).where(Person.id.in_(people))))
+    if missing := sorted(set(people) - registered):
         raise UnknownPerson(f"Expected a person of the register, but {missing[0]!r} is none.", person=missing[0])
 
 
-def _let_return(session: Session, wanted: Sequence[Appointment], actor: Actor, now: dt.datetime) -> None:
-    """Let those be there again who had left, and are to hold a position after that."""
-    returning = {one.person_id for one in wanted if one.end is None or one.end > now}
-    gone = select(Person).where(Person.id.in_(returning), Person.left_at <= now)
-    for person in session.scalars(gone).all():
+def _let_return(session: Session, proposals: Sequence[Appointment], actor: Actor, now: dt.datetime) -> None:
+    """Clear the departure of people who had left and now get a current or future appointment."""
+    returning = {proposal.person_id for proposal in proposals if proposal.end is None or proposal.end > now}
+    departed = select(Person).where(Person.id.in_(returning), Person.left_at <= now)
+    for person in session.scalars(departed).all():
         correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
 
 
 def _roles_of(session: Session, positions: Collection[str]) -> dict[str, Role]:
-    """Return the roles of positions at offices that are open."""
-    places = select(Position.code, Position.role, Unit.code, Unit.closed_at).join(Unit, Unit.code == Position.unit)
+    """Return the role of each position. Raise an error if a position is unknown or its office is closed."""
+    query = select(Position.code, Position.role, Unit.code, Unit.closed_at).join(Unit, Unit.code == Position.unit)
     roles = {}
-    for position, role, unit, closed_at in session.execute(places.where(Position.code.in_(positions))):
+    for position, role, unit, closed_at in session.execute(query.where(Position.code.in_(positions))):
         if closed_at is not None:
             raise OfficeRefused(f"Expected an open office, but {unit} is closed.", unit=unit)
         roles[position] = role_of(role)
@@ -351,23 +367,32 @@ def _roles_of(session: Session, positions: Collection[str]) -> dict[str, Role]:
 
 
 def _rivals(
-    session: Session, wanted: Sequence[Appointment], roles: Mapping[str, Role]
+    session: Session, proposals: Sequence[Appointment], roles: Mapping[str, Role]
 ) -> dict[tuple[str, str], list[Holding]]:
-    """Return who may stand in the way: by position and, where several may hold it, by person."""
-    sole = [position for position, role in roles.items() if role.sole]
-    same = and_(Holding.person_id.in_({one.person_id for one in wanted}), Holding.position.in_(roles.keys() - sole))
-    since = min(one.start for one in wanted)
-    found = select(Holding).where(
-        or_(Holding.position.in_(sole), same), or_(Holding.valid_to.is_(None), Holding.valid_to > since)
+    """Return the appointments that could conflict with the proposed ones, keyed by position and person.
+
+    The person in the key is empty for a position that allows only one holder.
+    """
+    single_holder_positions = [position for position, role in roles.items() if role.sole]
+    same_person = and_(
+        Holding.person_id.in_({proposal.person_id for proposal in proposals}),
+        Holding.position.in_(roles.keys() - single_holder_positions),
     )
-    there: dict[tuple[str, str], list[Holding]] = defaultdict(list)
-    for holding in session.scalars(found):
-        there[holding.position, "" if roles[holding.position].sole else holding.person_id].append(holding)
-    return there
+    earliest_start = min(proposal.start for proposal in proposals)
+    query = select(Holding).where(
+        or_(Holding.position.in_(single_holder_positions), same_person),
+        or_(Holding.valid_to.is_(None), Holding.valid_to > earliest_start),
+    )
+    competing_by_key: dict[tuple[str, str], list[Holding]] = defaultdict(list)
+    for appointment in session.scalars(query):
+        competing_by_key[
+            appointment.position, "" if roles[appointment.position].sole else appointment.person_id
+        ].append(appointment)
+    return competing_by_key
 
 
-def _meets(holding: Holding, wanted: Appointment) -> bool:
-    """Tell whether a holding shares a moment with a wanted one; one that never began shares none."""
-    start, end = holding.valid_from, holding.valid_to
-    begun = end is None or (end > wanted.start and end > start)
-    return begun and (wanted.end is None or start < wanted.end)
+def _meets(appointment: Holding, proposal: Appointment) -> bool:
+    """Return whether an appointment overlaps a proposed one. A cancelled appointment overlaps nothing."""
+    start, end = appointment.valid_from, appointment.valid_to
+    lasts_past_start = end is None or (end > proposal.start and end > start)
+    return lasts_past_start and (proposal.end is None or start < proposal.end)

@@ -1,4 +1,4 @@
-"""In which capacities somebody may act at a moment, and who may act in a position."""
+"""Finds the capacities in which a person may act at a moment, and the people who may act in a position."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Holder:
 
     @property
     def capacity(self) -> str:
-        """What the history keeps of an act: the position, and the order where there is one."""
+        """The capacity as the audit log records it: the position, plus the acting order's id if there is one."""
         return self.position if self.order is None else f"{self.position}{_ORDER_MARK}{self.order}"
 
     @property
@@ -45,60 +45,60 @@ class Holder:
 
 
 def split_capacity(capacity: str) -> tuple[str, int | None]:
-    """Return the position and the acting order that a capacity names; both empty for what is none."""
-    position, mark, order = capacity.partition(_ORDER_MARK)
-    if mark and not order.isdecimal():
+    """Return the position and the acting order's id in a capacity, or `("", None)` if it is malformed."""
+    position, separator, order = capacity.partition(_ORDER_MARK)
+    if separator and not order.isdecimal():
         return "", None
-    return position, int(order) if mark else None
+    return position, int(order) if separator else None
 
 
 def capacities_by_order(position: str, *, absent: str | None = None) -> Select[str]:
-    """Return the question for the capacities of all acting orders that a position ever had.
+    """Return a query for the capacities of all acting orders that a position has ever had.
 
-    With `absent` those are left out that the absences of other people than this one have written.
+    If `absent` names a person, the orders that come from other people's absences are excluded.
     """
     capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
-    found = select(capacity).where(ActingOrder.position == position)
-    theirs = ActingOrder.absence_id.in_(select(Absence.id).where(Absence.person_id == absent))
-    return found if absent is None else found.where(or_(ActingOrder.absence_id.is_(None), theirs))
+    query = select(capacity).where(ActingOrder.position == position)
+    covers_absent_person = ActingOrder.absence_id.in_(select(Absence.id).where(Absence.person_id == absent))
+    return query if absent is None else query.where(or_(ActingOrder.absence_id.is_(None), covers_absent_person))
 
 
 class Directory:
-    """Answers the engine in which candidate groups somebody is (engine.IdentityProvider)."""
+    """Gives the engine a person's candidate groups. Implements `engine.IdentityProvider`."""
 
     def groups_of(self, session: Session, actor: Actor, at: dt.datetime) -> frozenset[str]:
-        """Return the groups of a person at a moment; of one who acts in a capacity, only that one, if it still holds.
+        """Return a person's groups at a moment. An actor with a capacity gets only that group, if it is still valid.
 
-        The engine itself is in none: it needs no group. Asked with every command, so its statements are made once.
+        The system actor needs no groups and has none. Every command calls this, so its statements are prepared.
         """
         if actor.id == SYSTEM.id:
             return frozenset()
         session.flush()
-        question, values = _question(actor, at)
-        return frozenset(question.column(session.connection(), values))
+        query, values = _question(actor, at)
+        return frozenset(query.column(session.connection(), values))
 
     def ask_ahead(self, session: Session, actor: Actor, at: dt.datetime) -> None:
-        """Ask for the groups of a person with whatever a command reads first (engine.AsksAhead)."""
+        """Prefetch a person's groups together with a command's first read (engine.AsksAhead)."""
         if actor.id != SYSTEM.id:
-            question, values = _question(actor, at)
-            question.ahead(session.connection(), values)
+            query, values = _question(actor, at)
+            query.ahead(session.connection(), values)
 
 
 def _question(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str, object]]:
-    """Return what tells the groups of a person, or whether they still have the capacity in which they act."""
-    whose: dict[str, object] = {"person": actor.id, "at": at}
+    """Return the query and parameters that list an actor's groups, or verify their capacity if they have one."""
+    parameters: dict[str, object] = {"person": actor.id, "at": at}
     if not actor.capacity:
-        return _GROUPS, whose
+        return _GROUPS, parameters
     position, order = split_capacity(actor.capacity)
     if order is None:
-        return _OWN_GROUP, {**whose, "position": position}
-    return _ACTED_GROUP, {**whose, "position": position, "order": order}
+        return _OWN_GROUP, {**parameters, "position": position}
+    return _ACTED_GROUP, {**parameters, "position": position, "order": order}
 
 
 def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Holder]:
-    """Return the capacities of a person at a moment, the own positions before those by order, the oldest first.
+    """Return a person's capacities at a moment: appointments before acting orders, each oldest first.
 
-    Asked with every request, so it is one statement, made once.
+    Every request calls this, so it uses a single prepared statement.
     """
     session.flush()
     rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
@@ -108,14 +108,14 @@ def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Hol
 
 
 def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
-    """Return the capacities of these persons at a moment, all own positions before those by order."""
+    """Return the capacities of these people at a moment, with all appointments before acting orders."""
     session.flush()
     rows = session.connection().execute(_OF_PEOPLE, {"keys": sorted(set(person_ids)), "at": at})
     return _in_order([dict(row) for row in rows.mappings()])
 
 
 def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
-    """Return who may act in a position at a moment, its holders before those by order."""
+    """Return who may act in a position at a moment, with its holders before people under acting orders."""
     return holders_of_any(session, [group], at)
 
 
@@ -125,29 +125,29 @@ def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -
 
 
 def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
-    """Return those of some positions in which somebody may act at a moment."""
+    """Return the given positions in which somebody may act at a moment."""
     return frozenset(_filled(session, groups, at))
 
 
 def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt.datetime) -> bool:
-    """Tell whether a person may act in one of these positions, in whatever capacity."""
+    """Return whether a person may act in one of these positions, in any capacity."""
     return not Directory().groups_of(session, Actor(person_id), at).isdisjoint(groups)
 
 
 def is_active(session: Session, person_id: str, at: dt.datetime) -> bool:
-    """Tell whether a person is in the register and has not left."""
+    """Return whether a person is in the register and has not left."""
     return session.scalar(select(Person.id).where(Person.id == person_id, _present(at))) is not None
 
 
 def active_among(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
-    """Return those of some persons who are in the register and have not left."""
-    wanted = select(Person.id).where(Person.id.in_(set(person_ids)), _present(at))
-    return set(session.scalars(wanted)) if person_ids else set()
+    """Return the ids of the given people who are in the register and have not left."""
+    query = select(Person.id).where(Person.id.in_(set(person_ids)), _present(at))
+    return set(session.scalars(query)) if person_ids else set()
 
 
 @once_per_key
 def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
-    """Return the names of persons; unknown ones are missing."""
+    """Return the names of people by id. Unknown ids are omitted."""
     if not person_ids:
         return {}
     session.flush()
@@ -157,10 +157,10 @@ def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]
 @once_per_key
 def _in_positions(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, list[dict[str, Any]]]:
     session.flush()
-    found: dict[str, list[dict[str, Any]]] = {}
+    rows_by_position: dict[str, list[dict[str, Any]]] = {}
     for row in _IN_POSITIONS.rows(session.connection(), sorted(groups), {"at": at}):
-        found.setdefault(row["position"], []).append(row)
-    return found
+        rows_by_position.setdefault(row["position"], []).append(row)
+    return rows_by_position
 
 
 @once_per_key
@@ -170,27 +170,47 @@ def _filled(session: Session, groups: Collection[str], at: dt.datetime) -> dict[
 
 
 def _in_order(rows: list[dict[str, Any]]) -> list[Holder]:
-    """Return the own positions before those by order, the oldest first."""
+    """Convert rows to holders: appointments before acting orders, each oldest first."""
+    # The key function also removes `id`, which is not a field of `Holder`.
     rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
     return [Holder(**row | {"kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
 
 
-def _capacities(acted: ColumnElement[bool], held: ColumnElement[bool], *more: ColumnElement[Any]) -> Executable:
+def _capacities(
+    order_condition: ColumnElement[bool], appointment_condition: ColumnElement[bool], *extra_columns: ColumnElement[Any]
+) -> Executable:
     return union_all(
         select(
-            ActingOrder.id, ActingOrder.person_id.label("person"), Person.name, ActingOrder.position,
-            ActingOrder.valid_from, ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind,
-            ActingOrder.number, ActingOrder.dated, *more,
+            ActingOrder.id,
+            ActingOrder.person_id.label("person"),
+            Person.name,
+            ActingOrder.position,
+            ActingOrder.valid_from,
+            ActingOrder.valid_to,
+            ActingOrder.id.label("order"),
+            ActingOrder.kind,
+            ActingOrder.number,
+            ActingOrder.dated,
+            *extra_columns,
         )
         .join(Person, Person.id == ActingOrder.person_id)
-        .where(acted, _acted(_AT)),
+        .where(order_condition, _acted(_AT)),
         select(
-            Holding.id, Holding.person_id, Person.name, Holding.position, Holding.valid_from, Holding.valid_to, null(),
-            null(), literal(""), null(), *more,
+            Holding.id,
+            Holding.person_id,
+            Person.name,
+            Holding.position,
+            Holding.valid_from,
+            Holding.valid_to,
+            null(),
+            null(),
+            literal(""),
+            null(),
+            *extra_columns,
         )
         .join(Person, Person.id == Holding.person_id)
-        .where(held, _held(_AT)),
-    )  # fmt: skip
+        .where(appointment_condition, _held(_AT)),
+    )
 
 
 def _held(at: At) -> ColumnElement[bool]:
@@ -206,13 +226,13 @@ def _present(at: At) -> ColumnElement[bool]:
 
 
 def _groups_held() -> Select[str]:
-    whose = select(Holding.position).join(Person, Person.id == Holding.person_id)
-    return whose.where(Person.id == bindparam("person"), _held(_AT))
+    positions = select(Holding.position).join(Person, Person.id == Holding.person_id)
+    return positions.where(Person.id == bindparam("person"), _held(_AT))
 
 
 def _groups_acted() -> Select[str]:
-    whose = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
-    return whose.where(Person.id == bindparam("person"), _acted(_AT))
+    positions = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
+    return positions.where(Person.id == bindparam("person"), _acted(_AT))
 
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
@@ -224,12 +244,14 @@ _ACTED_GROUP: Final = Prepared(
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
 _FILLED: Final = PreparedOfSome(
     lambda positions: union_all(
-        select(Holding.position).join(Person, Person.id == Holding.person_id)
+        select(Holding.position)
+        .join(Person, Person.id == Holding.person_id)
         .where(Holding.position.in_(positions), _held(_AT)),
-        select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
+        select(ActingOrder.position)
+        .join(Person, Person.id == ActingOrder.person_id)
         .where(ActingOrder.position.in_(positions), _acted(_AT)),
     )
-)  # fmt: skip
+)
 _CAPACITIES: Final = Prepared(_capacities(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAMED))
 _OF_PEOPLE: Final = _capacities(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
 _IN_POSITIONS: Final = PreparedOfSome(

@@ -1,4 +1,4 @@
-"""Whoever governs the leading province of a cluster heads the cluster, from the same day on."""
+"""Makes the governor of a cluster's leading province the head of the cluster, from the same day."""
 
 from __future__ import annotations
 
@@ -16,19 +16,27 @@ from workflows.organization.roles import group, split_group
 HEAD: Final = "cluster_head"
 _GOVERNOR: Final = "governor"
 BECAUSE: Final = "ผู้ว่าราชการจังหวัดคนใหม่เป็นหัวหน้ากลุ่มจังหวัด"
-"""Why the governor before heads the cluster no longer."""
+"""The reason that is recorded when the previous governor stops heading the cluster."""
 
 
 def head_clusters(
-    session: Session, made: Iterable[Holding], *, end: Callable[[Holding, dt.datetime], None], actor: Actor,
+    session: Session,
+    new_appointments: Iterable[Holding],
+    *,
+    end: Callable[[Holding, dt.datetime], None],
+    actor: Actor,
     now: dt.datetime,
-) -> None:  # fmt: skip
-    """Let new governors of leading provinces head their clusters; whoever was appointed there otherwise stays.
+) -> None:
+    """Make new governors of leading provinces the heads of their clusters.
 
-    `end` lets a holding end at a moment: that of the governor before.
+    A head who is not a previous governor of the province stays in office.
+
+    `end` is called to end the previous governor's appointment as head at a given moment.
     """
-    for holding in [one for one in made if split_group(one.position)[0] == _GOVERNOR]:
-        province, start = split_group(holding.position)[1], holding.valid_from
+    for governorship in [
+        appointment for appointment in new_appointments if split_group(appointment.position)[0] == _GOVERNOR
+    ]:
+        province, start = split_group(governorship.position)[1], governorship.valid_from
         cluster = session.scalar(
             select(ClusterMembership.cluster).where(
                 ClusterMembership.province == province, ClusterMembership.leads, covers(ClusterMembership, start)
@@ -37,32 +45,44 @@ def head_clusters(
         if cluster is None:
             continue
         position = group(HEAD, cluster)
-        there = _from_then_on(session, position, start)
-        before = [one for one in there if one.valid_from < start and _governed(session, one.person_id, holding)]
-        if len(before) < len(there):
+        current_heads = _from_then_on(session, position, start)
+        predecessors = [
+            head
+            for head in current_heads
+            if head.valid_from < start and _governed(session, head.person_id, governorship)
+        ]
+        if len(predecessors) < len(current_heads):
             continue
-        for one in before:
-            end(one, start)
+        for predecessor in predecessors:
+            end(predecessor, start)
         session.flush()
         session.add(
             Holding(
-                person_id=holding.person_id, position=position, valid_from=start, valid_to=holding.valid_to,
-                recorded_at=now, recorded_by=actor.id, end_reason="", title="",
-                replaces=before[0].id if before else None,
+                person_id=governorship.person_id,
+                position=position,
+                valid_from=start,
+                valid_to=governorship.valid_to,
+                recorded_at=now,
+                recorded_by=actor.id,
+                end_reason="",
+                title="",
+                replaces=predecessors[0].id if predecessors else None,
             )
-        )  # fmt: skip
+        )
         session.flush()
 
 
 def _from_then_on(session: Session, position: str, start: dt.datetime) -> Sequence[Holding]:
-    still = or_(Holding.valid_to.is_(None), Holding.valid_to > start)
-    begun = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    return session.scalars(select(Holding).where(Holding.position == position, still, begun)).all()
+    is_unexpired = or_(Holding.valid_to.is_(None), Holding.valid_to > start)
+    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
+    return session.scalars(select(Holding).where(Holding.position == position, is_unexpired, is_not_cancelled)).all()
 
 
-def _governed(session: Session, person: str, after: Holding) -> bool:
-    """Tell whether somebody was governor of the same province until others came."""
-    before = select(Holding.id).where(
-        Holding.person_id == person, Holding.position == after.position, Holding.valid_to <= after.valid_from
+def _governed(session: Session, person: str, governorship: Holding) -> bool:
+    """Return whether a person was governor of the same province before a new governorship began."""
+    earlier_terms = select(Holding.id).where(
+        Holding.person_id == person,
+        Holding.position == governorship.position,
+        Holding.valid_to <= governorship.valid_from,
     )
-    return session.scalar(before.limit(1)) is not None
+    return session.scalar(earlier_terms.limit(1)) is not None

@@ -1,4 +1,4 @@
-"""What was corrected in the register: the value that stood there before stays, with who changed it and why."""
+"""Corrects the staff register, and records the previous value, the author and the reason."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from workflows.core.database.read_cache import once_per_key
 from workflows.organization.models import Correction, Holding, Person, Unit
 
 UNTOLD: Final = frozenset({"email"})
-"""What is not kept once it was corrected: nobody needs the address that somebody had."""
+"""Columns whose values a correction does not record, because nobody needs an old email address."""
 
 ERASED: Final = "[บุคคล "
-"""How that begins which stands in the place of a name that was taken out."""
+"""The start of the placeholder that replaces an anonymised name."""
 
 FOR_AUDITORS: Final = "audit:"
-"""How `what` begins where it names no column, but a change that auditors read (`term_history.py`)."""
+"""The prefix of `Correction.what` for a change that auditors read, rather than a column (see `term_history.py`)."""
 _NAMES: Final = PreparedOfSome(
     lambda people: (
         select(Person.id, Person.name, Correction.recorded_at, Correction.before)
@@ -42,72 +42,76 @@ def correct(
     now: dt.datetime,
     by_list: bool = False,
 ) -> list[str]:
-    """Write other values into an office, a person or what they hold; return the names of those that were others.
+    """Set new values on an office, person or appointment, and return the names of the columns that changed.
 
-    `by_list` tells that a list of staff says so, and nobody has corrected it themselves.
+    `by_list` means that the values come from a staff import, not from a manual correction.
     """
     person = row.person_id if isinstance(row, Holding) else row.id if isinstance(row, Person) else None
-    changed = [what for what, value in values.items() if getattr(row, what) != value]
-    for what in changed:
-        before = getattr(row, what)
+    changed = [column for column, value in values.items() if getattr(row, column) != value]
+    for column in changed:
+        before = getattr(row, column)
         session.add(
             Correction(
                 unit=row.code if isinstance(row, Unit) else None,
                 person_id=person,
-                what=what,
-                before=_kept(what, before),
-                after=_kept(what, values[what]),
+                what=column,
+                before=_kept(column, before),
+                after=_kept(column, values[column]),
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
                 by_list=by_list,
             )
         )
-        setattr(row, what, values[what])
+        setattr(row, column, values[column])
     session.flush()
     return changed
 
 
-def _kept(what: str, value: object) -> str:
-    return "" if value is None or what in UNTOLD else str(value)
+def _kept(column: str, value: object) -> str:
+    return "" if value is None or column in UNTOLD else str(value)
 
 
-def last_corrected_by(session: Session, row: Unit | Person, what: str) -> str | None:
-    """Return who has corrected a value of an office or a person last; None where nobody has."""
-    whose = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
-    newest = select(Correction.recorded_by).where(whose, Correction.what == what).order_by(Correction.id.desc())
+def last_corrected_by(session: Session, row: Unit | Person, column: str) -> str | None:
+    """Return who last corrected a column of an office or a person, or None if nobody has."""
+    is_about_row = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
+    newest = (
+        select(Correction.recorded_by).where(is_about_row, Correction.what == column).order_by(Correction.id.desc())
+    )
     return session.scalar(newest.limit(1))
 
 
 def corrections_of(session: Session, row: Unit | Person, *, limit: int = 50) -> list[Correction]:
-    """Return what was corrected of an office or a person, the newest first."""
-    whose = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
-    found = select(Correction).where(whose, ~Correction.what.startswith(FOR_AUDITORS))
-    return list(session.scalars(found.order_by(Correction.id.desc()).limit(limit)))
+    """Return the corrections of an office or a person, newest first."""
+    is_about_row = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
+    query = select(Correction).where(is_about_row, ~Correction.what.startswith(FOR_AUDITORS))
+    return list(session.scalars(query.order_by(Correction.id.desc()).limit(limit)))
 
 
 @dataclass(frozen=True, slots=True)
 class Called:
-    """What somebody is called, and was."""
+    """A person's current and former names."""
 
     name: str
     earlier: Sequence[tuple[dt.datetime, str]] = ()
-    """Until when they had which name, the oldest first."""
+    """Pairs of the time at which a name was replaced and that name, oldest first."""
 
     def at(self, moment: dt.datetime) -> str:
-        """Return the name that stood in the register at a moment."""
+        """Return the name that the person had in the register at a moment."""
         return next((name for until, name in self.earlier if moment < until), self.name)
 
 
 @once_per_key
 def called(session: Session, person_ids: Collection[str]) -> dict[str, Called]:
-    """Return the names of people with their earlier ones, by one question; of who was anonymised there are none."""
+    """Return the name history of each person, using one query. Anonymised people have no former names."""
     if not person_ids:
         return {}
-    found: dict[str, Called] = {}
+    histories: dict[str, Called] = {}
     session.flush()
     for row in _NAMES.rows(session.connection(), person_ids):
-        person, name, until, before = row.values()
-        earlier = found[person].earlier if person in found else ()
-        found[person] = Called(name, (*earlier, (until, before)) if before and not name.startswith(ERASED) else ())
-    return found
+        person, name, until, former_name = row.values()
+        earlier = histories[person].earlier if person in histories else ()
+        histories[person] = Called(
+            name, (*earlier, (until, former_name)) if former_name and not name.startswith(ERASED) else ()
+        )
+    return histories

@@ -1,4 +1,4 @@
-"""What goes with somebody who leaves a position: orders that name them end, absences get another substitute.
+"""Ends the acting orders and absences that depend on an appointment, or finds the absences a new substitute.
 
 The command that changes a term sets their ends (`dependent_terms.py`).
 On that day, a periodic job reassigns the tasks (`task_reassignment.py`).
@@ -25,101 +25,112 @@ from workflows.organization.positions.term_history import How, changing
 from workflows.organization.roles import role_of, split_group
 
 TERM_ENDS: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
-"""Why something ends with a holding for whose end nobody has given a reason."""
+"""The end reason of a dependent term when the end of its appointment has no reason."""
 
 Resting: TypeAlias = ActingOrder | Absence
-"""What lasts no longer than the holdings that allow it."""
+"""An acting order or absence. It lasts no longer than the appointments that allow it."""
 
 
 def home_of(position: str) -> str:
-    """Return where somebody in a position is: in the province of an office, else at the unit itself."""
+    """Return the province that contains a position's office, or else the position's own unit."""
     unit = split_group(position)[1]
     return province_of(unit) or unit
 
 
-def successor_of(session: Session, row: Holding | ActingOrder, at: dt.datetime) -> str | None:
-    """Return who takes over what somebody had in a position: whoever follows, or holds it where only one person can.
+def successor_of(session: Session, term: Holding | ActingOrder, at: dt.datetime) -> str | None:
+    """Return who takes over a term's tasks: the named successor, or the holder of a single-holder position.
 
-    None where nobody does; what somebody did on behalf of the holder goes back to the position.
+    Return None if nobody does. Tasks done on behalf of the holder go back to the position.
     """
-    if isinstance(row, Holding):
-        follows = select(Holding.person_id).where(Holding.replaces == row.id, covers(Holding, at))
-        found = session.scalar(follows.order_by(Holding.id).limit(1))
-        if found is not None:
-            return found
-    elif row.kind != ActingKind.IN_PLACE:
+    if isinstance(term, Holding):
+        successors = select(Holding.person_id).where(Holding.replaces == term.id, covers(Holding, at))
+        successor = session.scalar(successors.order_by(Holding.id).limit(1))
+        if successor is not None:
+            return successor
+    elif term.kind != ActingKind.IN_PLACE:
         return None
-    if not role_of(split_group(row.position)[0]).sole:
+    if not role_of(split_group(term.position)[0]).sole:
         return None
-    return session.scalar(select(Holding.person_id).where(Holding.position == row.position, covers(Holding, at)))
+    return session.scalar(select(Holding.person_id).where(Holding.position == term.position, covers(Holding, at)))
 
 
-def orders_with(session: Session, holding: Holding, end: dt.datetime) -> Sequence[ActingOrder]:
-    """Return the acting orders that end with a holding: those that rest on it, and of who stands in for it."""
-    still = overlaps(ActingOrder, end, None)
-    own_absences = select(Absence.id).where(Absence.person_id == holding.person_id)
-    stand_ins = (ActingOrder.position == holding.position) & ActingOrder.absence_id.in_(own_absences)
-    theirs = ActingOrder.person_id == holding.person_id
-    found = session.scalars(select(ActingOrder).where(still, stand_ins | theirs).order_by(ActingOrder.id)).all()
-    was_held, leaves_home = end > holding.valid_from, _leaves_home(session, holding, end, end)
+def orders_with(session: Session, appointment: Holding, end: dt.datetime) -> Sequence[ActingOrder]:
+    """Return the acting orders that end with an appointment: those based on it, and those of its substitutes."""
+    is_unexpired = overlaps(ActingOrder, end, None)
+    own_absences = select(Absence.id).where(Absence.person_id == appointment.person_id)
+    is_substitute_order = (ActingOrder.position == appointment.position) & ActingOrder.absence_id.in_(own_absences)
+    is_own_order = ActingOrder.person_id == appointment.person_id
+    orders = session.scalars(
+        select(ActingOrder).where(is_unexpired, is_substitute_order | is_own_order).order_by(ActingOrder.id)
+    ).all()
+    was_held, leaves_home = end > appointment.valid_from, _leaves_home(session, appointment, end, end)
 
-    def ends(order: ActingOrder) -> bool:
-        if order.person_id != holding.person_id:
-            return was_held and order.position not in _held(session, holding.person_id, max(end, order.valid_from))
+    def must_end(order: ActingOrder) -> bool:
+        if order.person_id != appointment.person_id:
+            return was_held and order.position not in _held(session, appointment.person_id, max(end, order.valid_from))
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
         without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
-        able = _grounds(session, [order.position], order, holding, end, without=without)
-        is_last = leaves_home and order.valid_from < end and home_of(order.position) == home_of(holding.position)
-        return _lapses(session, holding, order, end, able=able, is_last=is_last)
+        qualifying = _grounds(session, [order.position], order, appointment, end, without=without)
+        is_last = leaves_home and order.valid_from < end and home_of(order.position) == home_of(appointment.position)
+        return _lapses(session, appointment, order, end, able=qualifying, is_last=is_last)
 
-    return [order for order in found if ends(order)]
-
-
-def over_at(holding: Holding) -> dt.datetime | None:
-    """Return when what rests on a holding ends; where its end was written afterwards, people have acted until then."""
-    return holding.acted_until or holding.valid_to
+    return [order for order in orders if must_end(order)]
 
 
-def ending_with(session: Session, holding: Holding, end: dt.datetime, successor: str | None) -> list[Resting]:
-    """Return all that ends with a holding; an absence that nobody covers does, so that somebody hears of the work."""
-    own = select(Absence).where(Absence.person_id == holding.person_id, overlaps(Absence, end, None))
-    found: list[Resting] = [*orders_with(session, holding, end)]
-    found += [one for one in session.scalars(own).all() if _leaves_home(session, holding, end, one.valid_from)]
-    for absence in _left_uncovered(session, holding, end):
+def over_at(appointment: Holding) -> dt.datetime | None:
+    """Return when an appointment's dependent terms end. For a backdated end, that is when its authority ceased."""
+    return appointment.acted_until or appointment.valid_to
+
+
+def ending_with(session: Session, appointment: Holding, end: dt.datetime, successor: str | None) -> list[Resting]:
+    """Return the acting orders and absences that end with an appointment.
+
+    An absence that nobody covers any more also ends, so that somebody is notified of the work.
+    """
+    own_absences = select(Absence).where(Absence.person_id == appointment.person_id, overlaps(Absence, end, None))
+    terms: list[Resting] = [*orders_with(session, appointment, end)]
+    terms += [
+        absence
+        for absence in session.scalars(own_absences).all()
+        if _leaves_home(session, appointment, end, absence.valid_from)
+    ]
+    for absence in _left_uncovered(session, appointment, end):
         orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
-        found += session.scalars(orders.order_by(ActingOrder.id))
-        found += [absence] if successor in {None, absence.person_id} else []
-    return list(dict.fromkeys(found))
+        terms += session.scalars(orders.order_by(ActingOrder.id))
+        terms += [absence] if successor in {None, absence.person_id} else []
+    return list(dict.fromkeys(terms))
 
 
-def end_with(row: Resting, holding: Holding, end: dt.datetime, now: dt.datetime) -> None:
-    """Let an order or an absence end because a holding does."""
-    bring_to_end(row, max(end, row.valid_from), holding.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=holding)
+def end_with(row: Resting, appointment: Holding, end: dt.datetime, now: dt.datetime) -> None:
+    """End an acting order or absence because an appointment ends."""
+    bring_to_end(
+        row, max(end, row.valid_from), appointment.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=appointment
+    )
 
 
-def let_go(session: Session, holding: Holding, successor: str | None, now: dt.datetime) -> None:
-    """End what names somebody who has left a position, from that moment on; a successor stands in where they did."""
-    end = over_at(holding)
+def let_go(session: Session, appointment: Holding, successor: str | None, now: dt.datetime) -> None:
+    """End the terms that depend on an ended appointment, and make the successor the substitute in its place."""
+    end = over_at(appointment)
     if end is None:
         return
-    for row in ending_with(session, holding, end, successor):
-        end_with(row, holding, end, now)
+    for row in ending_with(session, appointment, end, successor):
+        end_with(row, appointment, end, now)
     if successor is not None:
-        for absence in _left_uncovered(session, holding, end):
-            _replace_substitute(session, absence, successor, holding, start=max(end, absence.valid_from), now=now)
+        for absence in _left_uncovered(session, appointment, end):
+            _replace_substitute(session, absence, successor, appointment, start=max(end, absence.valid_from), now=now)
     session.flush()
 
 
-def _left_uncovered(session: Session, holding: Holding, end: dt.datetime) -> list[Absence]:
-    """Return the absences of others in which somebody can stand in no longer when a holding ends."""
-    leaves_home = _leaves_home(session, holding, end, end)
+def _left_uncovered(session: Session, appointment: Holding, end: dt.datetime) -> list[Absence]:
+    """Return the absences that a person can no longer cover when their appointment ends."""
+    leaves_home = _leaves_home(session, appointment, end, end)
 
     def lapses(absence: Absence) -> bool:
-        held = _held(session, absence.person_id, max(end, absence.valid_from))
-        able = _grounds(session, held, absence, holding, end, without={absence.person_id})
-        return _lapses(session, holding, absence, end, able=able, is_last=leaves_home)
+        positions = _held(session, absence.person_id, max(end, absence.valid_from))
+        qualifying = _grounds(session, positions, absence, appointment, end, without={absence.person_id})
+        return _lapses(session, appointment, absence, end, able=qualifying, is_last=leaves_home)
 
-    covered = select(Absence).where(Absence.substitute_id == holding.person_id, overlaps(Absence, end, None))
+    covered = select(Absence).where(Absence.substitute_id == appointment.person_id, overlaps(Absence, end, None))
     return list(filter(lapses, session.scalars(covered.order_by(Absence.id)).all()))
 
 
@@ -127,62 +138,88 @@ def _grounds(
     session: Session,
     positions: Collection[str],
     row: Period,
-    holding: Holding,
+    appointment: Holding,
     end: dt.datetime,
     *,
     without: Collection[str],
 ) -> set[str]:
-    """Return the positions from which one may act in others: on the first day of a row, or when a holding ends.
+    """Return the positions whose holders may act in `positions`, at the start of `row` or at `end`.
 
-    That holding counts also where its rank came next only while others were barred, which they are no longer.
+    The ending appointment also counts if it is of the second rank, which may have been eligible only while other people
+    were barred.
     """
     moments = {row.valid_from, max(end, row.valid_from)}
     able = {able for one in positions for at in moments for able in able_positions(session, one, at, without=without)}
     next_rank = {each for one in positions for each in ranks_of(session, one, row.valid_from)[1]}
-    return able | (next_rank & {holding.position})
+    return able | (next_rank & {appointment.position})
 
 
 def _lapses(
-    session: Session, holding: Holding, row: Resting, end: dt.datetime, *, able: set[str], is_last: bool
+    session: Session, appointment: Holding, row: Resting, end: dt.datetime, *, able: set[str], is_last: bool
 ) -> bool:
-    """Tell whether a holding was the last from which somebody may act as an order or absence says.
+    """Return whether an appointment was the last one that qualified its holder for an order or absence.
 
-    What no rule allows, being older than the rules, ends with the last position there (`is_last`).
+    A term that no rule allows, because it is older than the rules, ends with the person's last position in that
+    province, cluster or body (`is_last`).
     """
-    if end <= holding.valid_from and row.valid_from < end:
-        return False  # it began without this holding, which never did
+    if end <= appointment.valid_from and row.valid_from < end:
+        return False  # The term began without this appointment, which never took effect.
     if row.recorded_at > end and row.valid_from >= end:
-        return False  # it was entered when this holding was over
-    goes_on = not able.isdisjoint(_held(session, holding.person_id, max(end, row.valid_from)))
-    return not goes_on and (holding.position in able or is_last)
+        return False  # The term was recorded after this appointment was over.
+    still_qualifies = not able.isdisjoint(_held(session, appointment.person_id, max(end, row.valid_from)))
+    return not still_qualifies and (appointment.position in able or is_last)
 
 
 def _held(session: Session, person: str, at: dt.datetime) -> Sequence[str]:
     return session.scalars(select(Holding.position).where(Holding.person_id == person, covers(Holding, at))).all()
 
 
-def _leaves_home(session: Session, holding: Holding, end: dt.datetime, then: dt.datetime) -> bool:
-    """Tell whether a holding was somebody's last position in its province, cluster or body, and they are not back."""
-    homes = map(home_of, _held(session, holding.person_id, max(end, then)))
-    return end > holding.valid_from and home_of(holding.position) not in homes
+def _leaves_home(session: Session, appointment: Holding, end: dt.datetime, then: dt.datetime) -> bool:
+    """Return whether an appointment was the person's last in its province, cluster or body.
+
+    The result is false if they hold a position there again at `then`.
+    """
+    homes = map(home_of, _held(session, appointment.person_id, max(end, then)))
+    return end > appointment.valid_from and home_of(appointment.position) not in homes
 
 
 def _replace_substitute(
-    session: Session, absence: Absence, successor: str, left: Holding, *, start: dt.datetime, now: dt.datetime
+    session: Session,
+    absence: Absence,
+    successor: str,
+    ended_appointment: Holding,
+    *,
+    start: dt.datetime,
+    now: dt.datetime,
 ) -> None:
-    """Let the successor stand in for who is away."""
+    """Make the successor the substitute for an absence."""
     orders = session.scalars(
         select(ActingOrder).where(ActingOrder.absence_id == absence.id).order_by(ActingOrder.position, ActingOrder.id)
     ).all()
-    with changing(absence, How.SUBSTITUTE, reason=left.end_reason or TERM_ENDS, actor=SYSTEM, now=now, cause=left):
+    with changing(
+        absence,
+        How.SUBSTITUTE,
+        reason=ended_appointment.end_reason or TERM_ENDS,
+        actor=SYSTEM,
+        now=now,
+        cause=ended_appointment,
+    ):
         absence.substitute_id = successor
-    for position, of_position in groupby(orders, key=lambda order: order.position):
-        last = list(of_position)[-1]
+    for position, position_orders in groupby(orders, key=lambda order: order.position):
+        latest_order = list(position_orders)[-1]
         try:
             order = make_order(
-                session, successor, position, kind=ActingKind.AWAY, number=last.number, dated=last.dated, start=start,
-                end=absence.valid_to, actor=SYSTEM, now=now,
-            )  # fmt: skip
+                session,
+                successor,
+                position,
+                kind=ActingKind.AWAY,
+                number=latest_order.number,
+                dated=latest_order.dated,
+                start=start,
+                end=absence.valid_to,
+                actor=SYSTEM,
+                now=now,
+            )
         except OrderRefused:
-            continue  # the successor acts there anyway
+            continue  # The successor can already act in this position.
         order.absence_id = absence.id

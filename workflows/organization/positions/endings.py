@@ -1,4 +1,4 @@
-"""How a holding, an order or an absence comes to its end, and until when somebody could act in it."""
+"""Ends an appointment, acting order or absence, and works out until when the person could act."""
 
 from __future__ import annotations
 
@@ -15,42 +15,49 @@ from workflows.organization.safeguards.two_person_rule import guard
 
 
 def bring_to_end(
-    row: Holding | ActingOrder | Absence, end: dt.datetime, reason: str, actor: Actor, *,
-    now: dt.datetime | None = None, how: How = How.ENDED, noted: dt.datetime | None = None,
+    term: Holding | ActingOrder | Absence,
+    end: dt.datetime,
+    reason: str,
+    actor: Actor,
+    *,
+    now: dt.datetime | None = None,
+    how: How = How.ENDED,
+    noted: dt.datetime | None = None,
     cause: Holding | None = None,
-) -> None:  # fmt: skip
-    """Let a dated row end at a moment; to end at its start, or earlier on that day, means it never began.
+) -> None:
+    """End a term at a moment. Ending it at its start, or earlier on the same day, cancels it.
 
-    Where `now` comes after the end, the person could act until then, and what they did stays valid.
-    An end that only follows from another is `noted` instead, which tells auditors when, and its `cause` why.
+    If `now` is after the end, the person could act until `now`, and what they did stays valid. For an end that only
+    results from another end, pass `noted` instead of `now`. Auditors then see `noted` as the time and `cause` as the
+    reason.
 
     Raises:
-        PeriodRefused: The end is before the start or after the end that it has, or nobody says why it ends.
+        PeriodRefused: The new end is before the start or after the current end, or no reason is given.
     """
-    is_of_absence = isinstance(row, Absence) or (isinstance(row, ActingOrder) and row.absence_id is not None)
-    if not is_of_absence and (session := object_session(row)) is not None:
+    belongs_to_absence = isinstance(term, Absence) or (isinstance(term, ActingOrder) and term.absence_id is not None)
+    if not belongs_to_absence and (session := object_session(term)) is not None:
         guard(session, actor, "dismiss")
-    start, known = row.valid_from, row.valid_to
+    start, current_end = term.valid_from, term.valid_to
     if not reason.strip():
         raise PeriodRefused("Expected a reason for the end, but there is none.")
     if end < start and day_of(end) == day_of(start):
         end = start
-    if end < start or (known is not None and end > known):
+    if end < start or (current_end is not None and end > current_end):
         raise PeriodRefused(
-            f"Expected an end from {start.isoformat()} to {known.isoformat() if known else 'ever'}, "
+            f"Expected an end from {start.isoformat()} to {current_end.isoformat() if current_end else 'ever'}, "
             f"but got {end.isoformat()}."
         )
-    if not isinstance(row, Absence):
-        if row.ended_by is None:
-            row.was_until = known
-        row.acted_until, row.ended_at = acted_until(row, end, now or end), now
+    if not isinstance(term, Absence):
+        if term.ended_by is None:
+            term.was_until = current_end
+        term.acted_until, term.ended_at = acted_until(term, end, now or end), now
     how = How.CALLED_OFF if how is How.ENDED and end == start else how
-    with changing(row, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
-        row.valid_to, row.ended_by, row.end_reason = end, actor.id, reason.strip()
+    with changing(term, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
+        term.valid_to, term.ended_by, term.end_reason = end, actor.id, reason.strip()
 
 
-def acted_until(row: Holding | ActingOrder, end: dt.datetime | None, now: dt.datetime) -> dt.datetime | None:
-    """Return until when somebody could act whose end is written at a moment; None where that is the end itself."""
-    before = row.acted_until or row.valid_to
-    acted = now if before is None else min(before, now)
-    return acted if end is not None and acted > max(end, row.recorded_at) else None
+def acted_until(term: Holding | ActingOrder, end: dt.datetime | None, now: dt.datetime) -> dt.datetime | None:
+    """Return until when a person could act if `end` is recorded at `now`, or None if that is the end itself."""
+    previous_end = term.acted_until or term.valid_to
+    authority_end = now if previous_end is None else min(previous_end, now)
+    return authority_end if end is not None and authority_end > max(end, term.recorded_at) else None

@@ -1,4 +1,4 @@
-"""Lanes and roles: the role that the name of a lane means, and lanes that follow when their role is renamed."""
+"""Finds the role that a lane's name refers to, and renames lanes when their role is renamed."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from workflows.organization.positions.role_names import RoleNames
 
 
 def role_named(name: str, names: RoleNames) -> str:
-    """Return the one role that is or was called so, in full or in short ("ก.บ.จ."); empty where there is none."""
+    """Return the only role with this current, former or short name ("ก.บ.จ."), or an empty string."""
     present = _present(names)
     return _meant(name, present, whole=True) or _meant(name, names.former, whole=True) or _in_short(name, names)
 
 
 def present_name(lane: str, names: RoleNames) -> str:
-    """Return the name of a lane; that of a renamed role as the role is called now."""
+    """Return a lane's name, replaced by the role's current name if the role was renamed."""
     role = role_named(lane, names) if names.former else ""
     if not role or _meant(lane, {role: _present(names)[role]}, whole=False):
         return lane
@@ -23,14 +23,18 @@ def present_name(lane: str, names: RoleNames) -> str:
 
 
 def with_present_names(diagram: bytes, names: RoleNames) -> bytes:
-    """Return a diagram in which the lanes of renamed roles are called as those are now."""
+    """Return a diagram in which the lanes of renamed roles have the roles' current names."""
     if not names.former:
         return diagram
     try:
         steps = DiagramSteps(diagram)
     except DeploymentRejected:
         return diagram
-    outdated = {lane: now for lane, name in steps.lanes().items() if (now := present_name(name, names)) != name}
+    outdated = {
+        lane: current_name
+        for lane, name in steps.lanes().items()
+        if (current_name := present_name(name, names)) != name
+    }
     for lane, name in outdated.items():
         steps.rename(lane, name)
     return steps.written() if outdated else diagram
@@ -41,15 +45,16 @@ def _present(names: RoleNames) -> dict[str, tuple[str, ...]]:
 
 
 def _in_short(name: str, names: RoleNames) -> str:
-    ever = {code: (*now, *names.former.get(code, ())) for code, now in _present(names).items()}
-    return _meant(name, ever, whole=False)
+    all_names = {code: (*current_names, *names.former.get(code, ())) for code, current_names in _present(names).items()}
+    return _meant(name, all_names, whole=False)
 
 
-def _meant(name: str, called: Mapping[str, Iterable[str]], *, whole: bool) -> str:
-    said = fold(name.strip().removesuffix("ฯ"))
-    found = [
+def _meant(name: str, names_by_role: Mapping[str, Iterable[str]], *, whole: bool) -> str:
+    """Return the role with a name that equals `name` or, unless `whole`, contains it. Return "" unless one matches."""
+    folded = fold(name.strip().removesuffix("ฯ"))
+    matches = [
         role
-        for role, names in called.items()
-        if said and any(said == fold(one) if whole else said in fold(one) for one in names)
+        for role, names in names_by_role.items()
+        if folded and any(folded == fold(role_name) if whole else folded in fold(role_name) for role_name in names)
     ]
-    return found[0] if len(found) == 1 else ""
+    return matches[0] if len(matches) == 1 else ""

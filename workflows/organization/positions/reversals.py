@@ -1,4 +1,4 @@
-"""Takes back what was written by mistake: an end, a move, a leave, an appointment; and corrects title and dates."""
+"""Undoes a mistaken end, transfer, departure or appointment, and corrects job titles and dates."""
 
 from __future__ import annotations
 
@@ -31,85 +31,86 @@ def correct_holding(
     actor: Actor,
     now: dt.datetime,
 ) -> Holding:
-    """Correct the title of a job and the dates of a holding; what stood there before stays known.
+    """Correct the job title and the dates of an appointment. The history keeps the previous values.
 
-    Whoever held the position up to the first day before holds it up to the new one.
+    A predecessor whose appointment ended at the old start now holds the position until the new start.
 
     Raises:
-        UnknownRecord: There is no such holding.
-        OfficeRefused: The office is closed, and the holding would go on.
-        PeriodRefused: It would end before it begins.
-        PositionTaken: Another one holds the position then.
+        UnknownRecord: There is no such appointment.
+        OfficeRefused: The office is closed, and the appointment would continue.
+        PeriodRefused: The appointment would end before it begins.
+        PositionTaken: Somebody else holds the position then.
     """
     guard(session, actor, "appoint", "dismiss")
-    holding = get_holding(session, holding_id)
-    said: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
-    if (start, end) != (holding.valid_from, holding.valid_to):
-        before = gives_way_to(session, holding)
-        if before is not None and holding.valid_from != start:
-            if start <= before.valid_from:
-                raise _taken_by(before)
-            with changing(before, How.DAYS, **said):
-                _set_end(session, before, start, **said)
-        wanted = Appointment(holding.person_id, holding.position, start, end)
-        check_free(session, wanted, beside=holding.id, now=now)
-        with changing(holding, How.DAYS, **said):
-            _set_end(session, holding, end, **said)
-            correct(session, holding, {"valid_from": start}, **said)
-    correct(session, holding, {"title": " ".join(title.split())}, **said)
-    return holding
+    appointment = get_holding(session, holding_id)
+    attribution: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
+    if (start, end) != (appointment.valid_from, appointment.valid_to):
+        predecessor = gives_way_to(session, appointment)
+        if predecessor is not None and appointment.valid_from != start:
+            if start <= predecessor.valid_from:
+                raise _taken_by(predecessor)
+            with changing(predecessor, How.DAYS, **attribution):
+                _set_end(session, predecessor, start, **attribution)
+        proposal = Appointment(appointment.person_id, appointment.position, start, end)
+        check_free(session, proposal, beside=appointment.id, now=now)
+        with changing(appointment, How.DAYS, **attribution):
+            _set_end(session, appointment, end, **attribution)
+            correct(session, appointment, {"valid_from": start}, **attribution)
+    correct(session, appointment, {"title": " ".join(title.split())}, **attribution)
+    return appointment
 
 
-def gives_way_to(session: Session, holding: Holding) -> Holding | None:
-    """Return the holding that this one follows without a gap: it lasts until this one begins, whenever that is."""
-    before = session.get(Holding, holding.replaces) if holding.replaces is not None else None
-    return before if before is not None and before.valid_to == holding.valid_from else None
+def gives_way_to(session: Session, appointment: Holding) -> Holding | None:
+    """Return the appointment that this one replaces without a gap. Its end moves with this one's start."""
+    predecessor = session.get(Holding, appointment.replaces) if appointment.replaces is not None else None
+    return predecessor if predecessor is not None and predecessor.valid_to == appointment.valid_from else None
 
 
-def take_back_end(session: Session, holding_id: int, *, actor: Actor, now: dt.datetime) -> Holding:
-    """Let a holding go on as if nobody had ended it; where the person moved by that, they did not.
+def take_back_end(session: Session, appointment_id: int, *, actor: Actor, now: dt.datetime) -> Holding:
+    """Undo the end of an appointment. If the end was part of a transfer, undo the transfer too.
 
     Raises:
-        UnknownRecord: There is no such holding.
-        PeriodRefused: Nobody has ended it.
+        UnknownRecord: There is no such appointment.
+        PeriodRefused: Nobody has ended the appointment.
         OfficeRefused: The office is closed.
-        PositionTaken: Another one holds the position since.
+        PositionTaken: Somebody else has taken the position in the meantime.
     """
     guard(session, actor, "appoint")
-    holding = get_holding(session, holding_id)
-    if holding.ended_by is None or holding.valid_to is None:
-        raise PeriodRefused(f"Expected a holding that somebody has ended, but {holding_id} is none.")
-    for begun in moved_to(session, holding):
-        bring_to_end(begun, begun.valid_from, holding.end_reason or "–", actor, now=now)
+    appointment = get_holding(session, appointment_id)
+    if appointment.ended_by is None or appointment.valid_to is None:
+        raise PeriodRefused(f"Expected a holding that somebody has ended, but {appointment_id} is none.")
+    for new_appointment in moved_to(session, appointment):
+        bring_to_end(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
     session.flush()
-    _go_on(session, holding, actor, now)
-    person = get_person(session, holding.person_id)
+    _go_on(session, appointment, actor, now)
+    person = get_person(session, appointment.person_id)
     if person.left_at is not None:
         correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
-    return holding
+    return appointment
 
 
-def moved_to(session: Session, holding: Holding) -> Sequence[Holding]:
-    """Return what the person began to hold by the act that ended a holding: that goes when the end is taken back.
+def moved_to(session: Session, appointment: Holding) -> Sequence[Holding]:
+    """Return the appointments that began with the transfer that ended this one. Undoing the end cancels them.
 
-    Whoever moved on the very day on which they began, never held the first; then the moment of writing tells the act.
+    A person who was transferred on their first day never held the first position. In that case the time of recording
+    identifies the transfer.
     """
-    if holding.valid_to is None:
+    if appointment.valid_to is None:
         return ()
-    was_there = holding.valid_to > holding.valid_from
-    moved = select(Holding).where(
-        Holding.person_id == holding.person_id,
-        Holding.id != holding.id,
-        Holding.valid_from == holding.valid_to,
-        Holding.recorded_by == holding.ended_by,
-        true() if was_there else Holding.recorded_at == holding.acted_until,
+    took_effect = appointment.valid_to > appointment.valid_from
+    query = select(Holding).where(
+        Holding.person_id == appointment.person_id,
+        Holding.id != appointment.id,
+        Holding.valid_from == appointment.valid_to,
+        Holding.recorded_by == appointment.ended_by,
+        true() if took_effect else Holding.recorded_at == appointment.acted_until,
         or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from),
     )
-    return session.scalars(moved).all()
+    return session.scalars(query).all()
 
 
 def take_back_leave(session: Session, person_id: str, *, actor: Actor, now: dt.datetime) -> Sequence[str]:
-    """Let somebody go on who was said to leave, in all that ended by it; return the positions that are taken since.
+    """Undo a departure and resume the terms that it ended. Return the positions that others have taken since.
 
     Raises:
         UnknownPerson: There is no such person.
@@ -119,109 +120,114 @@ def take_back_leave(session: Session, person_id: str, *, actor: Actor, now: dt.d
     person = get_person(session, person_id)
     if person.left_at is None:
         raise PeriodRefused(f"Expected somebody who has left, but {person_id} has not.")
-    taken = []
-    for row in ended_by_leave(session, person):
+    occupied_positions = []
+    for term in ended_by_leave(session, person):
         try:
-            _go_on(session, row, actor, now)
+            _go_on(session, term, actor, now)
         except PositionTaken:
-            taken.append(row.position)
+            occupied_positions.append(term.position)
     correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
-    return taken
+    return occupied_positions
 
 
 def ended_by_leave(session: Session, person: Person) -> Sequence[Holding | ActingOrder]:
-    """Return what ended because somebody left: that goes on when the leave is taken back."""
-    left = person.left_at
-    rows: list[Holding | ActingOrder] = []
-    for table in (Holding, ActingOrder) if left is not None else ():
-        by_it = or_(table.valid_to == left, and_(table.valid_to == table.valid_from, table.valid_from > left))
-        mine = select(table).where(table.person_id == person.id, table.ended_by.is_not(None), by_it)
-        rows += session.scalars(mine.order_by(table.id))
-    return [row for row in rows if isinstance(row, Holding) or row.absence_id is None]
+    """Return the terms that a person's departure ended. Undoing the departure resumes them."""
+    left_at = person.left_at
+    terms: list[Holding | ActingOrder] = []
+    for table in (Holding, ActingOrder) if left_at is not None else ():
+        ended_by_departure = or_(
+            table.valid_to == left_at, and_(table.valid_to == table.valid_from, table.valid_from > left_at)
+        )
+        query = select(table).where(table.person_id == person.id, table.ended_by.is_not(None), ended_by_departure)
+        terms += session.scalars(query.order_by(table.id))
+    return [term for term in terms if isinstance(term, Holding) or term.absence_id is None]
 
 
 def take_back_appointment(
-    session: Session, holding_id: int, *, reason: str, actor: Actor, now: dt.datetime
+    session: Session, appointment_id: int, *, reason: str, actor: Actor, now: dt.datetime
 ) -> tuple[Sequence[Holding], Sequence[Holding]]:
-    """Let an appointment that was a mistake never have been; who came to it by a move is where they were before.
+    """Cancel a mistaken appointment. A person who was transferred to it returns to their previous positions.
 
     Returns:
-        Those in which the person goes on, and those where somebody else is by now.
+        The previous appointments that were resumed, and those whose position is no longer available.
 
     Raises:
-        UnknownRecord: There is no such holding.
-        PeriodRefused: Nobody says why.
+        UnknownRecord: There is no such appointment.
+        PeriodRefused: No reason is given.
     """
     guard(session, actor, "dismiss", "appoint")
-    before = moved_from(session, get_holding(session, holding_id))
-    call_off(session, holding_id, reason=reason, actor=actor, now=now)
-    taken = []
-    for row in before:
+    origins = moved_from(session, get_holding(session, appointment_id))
+    call_off(session, appointment_id, reason=reason, actor=actor, now=now)
+    unavailable = []
+    for origin in origins:
         try:
-            _go_on(session, row, actor, now)
+            _go_on(session, origin, actor, now)
         except (PositionTaken, OfficeRefused):
-            taken.append(row)
-    return [row for row in before if row not in taken], taken
+            unavailable.append(origin)
+    return [origin for origin in origins if origin not in unavailable], unavailable
 
 
-def moved_from(session: Session, holding: Holding) -> Sequence[Holding]:
-    """Return what the person gave up by the act that began a holding, if that began nothing else and it goes on."""
-    if holding.ended_by is not None:
+def moved_from(session: Session, appointment: Holding) -> Sequence[Holding]:
+    """Return the appointments that the person gave up in the transfer to this one.
+
+    The result is empty if the transfer also began other appointments, or if somebody has ended this one.
+    """
+    if appointment.ended_by is not None:
         return []
     gave_up = select(Holding).where(
-        Holding.person_id == holding.person_id,
-        Holding.id != holding.id,
-        Holding.valid_to == holding.valid_from,
-        or_(Holding.valid_to > Holding.valid_from, Holding.acted_until == holding.recorded_at),
-        Holding.ended_by == holding.recorded_by,
+        Holding.person_id == appointment.person_id,
+        Holding.id != appointment.id,
+        Holding.valid_to == appointment.valid_from,
+        or_(Holding.valid_to > Holding.valid_from, Holding.acted_until == appointment.recorded_at),
+        Holding.ended_by == appointment.recorded_by,
     )
-    return [row for row in session.scalars(gave_up).all() if list(moved_to(session, row)) == [holding]]
+    return [row for row in session.scalars(gave_up).all() if list(moved_to(session, row)) == [appointment]]
 
 
 def call_off(session: Session, holding_id: int, *, reason: str, actor: Actor, now: dt.datetime) -> Holding:
-    """Let an appointment that was a mistake never have been; what the person did in it until now stays theirs.
+    """Cancel a mistaken appointment from its start. What the person has done in it stays valid.
 
     Raises:
-        UnknownRecord: There is no such holding.
-        PeriodRefused: Nobody says why.
+        UnknownRecord: There is no such appointment.
+        PeriodRefused: No reason is given.
     """
     guard(session, actor, "dismiss")
-    holding = get_holding(session, holding_id)
-    bring_to_end(holding, holding.valid_from, reason, actor, now=now)
+    appointment = get_holding(session, holding_id)
+    bring_to_end(appointment, appointment.valid_from, reason, actor, now=now)
     session.flush()
-    return holding
+    return appointment
 
 
-def _go_on(session: Session, row: Holding | ActingOrder, actor: Actor, now: dt.datetime) -> None:
-    """Let a row go on up to the end that was known before.
+def _go_on(session: Session, term: Holding | ActingOrder, actor: Actor, now: dt.datetime) -> None:
+    """Restore the end that a term had before somebody ended it.
 
     Raises:
-        PositionTaken: Another one is in the position since.
+        PositionTaken: Somebody else has taken the position in the meantime.
     """
-    end, going_on = row.was_until, changing(row, How.TAKEN_BACK, reason="", actor=actor, now=now)
-    if isinstance(row, Holding):
-        check_free(session, Appointment(row.person_id, row.position, row.valid_from, end), beside=row.id, now=now)
-        with going_on:
-            _set_end(session, row, end, reason="", actor=actor, now=now)
+    end, logged_change = term.was_until, changing(term, How.TAKEN_BACK, reason="", actor=actor, now=now)
+    if isinstance(term, Holding):
+        check_free(session, Appointment(term.person_id, term.position, term.valid_from, end), beside=term.id, now=now)
+        with logged_change:
+            _set_end(session, term, end, reason="", actor=actor, now=now)
     else:
-        alike = and_(ActingOrder.position == row.position, ActingOrder.kind == row.kind)
+        is_same_kind = and_(ActingOrder.position == term.position, ActingOrder.kind == term.kind)
         others = select(ActingOrder).where(
-            in_the_place(row.position) if row.kind == ActingKind.IN_PLACE else alike,
-            ActingOrder.id != row.id,
+            in_the_place(term.position) if term.kind == ActingKind.IN_PLACE else is_same_kind,
+            ActingOrder.id != term.id,
             or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > now),
         )
         if (other := session.scalars(others.limit(1)).first()) is not None:
             raise _taken_by(other)
-        with going_on:
-            row.valid_to, row.acted_until, row.settled_at = end, None, None
-    row.ended_by, row.ended_at, row.end_reason, row.was_until = None, None, "", None
+        with logged_change:
+            term.valid_to, term.acted_until, term.settled_at = end, None, None
+    term.ended_by, term.ended_at, term.end_reason, term.was_until = None, None, "", None
     session.flush()
 
 
 def _set_end(
     session: Session, row: Holding, end: dt.datetime | None, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Correct an end; whoever goes on by that is settled anew when it comes."""
+    """Correct an appointment's end. If the appointment now continues, its tasks are reassigned at the new end."""
     row.acted_until = acted_until(row, end, now)
     correct(session, row, {"valid_to": end}, reason=reason, actor=actor, now=now)
     if end is None or end > now:

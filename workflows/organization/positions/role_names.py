@@ -1,4 +1,7 @@
-"""What roles are called: as shipped, or as an administrator has renamed them. Codes never change, so all else stays."""
+"""The names of roles, as shipped or as an administrator has renamed them.
+
+Role codes never change, so renaming affects nothing else.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +42,7 @@ class RoleNameTaken(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class RoleNames:
-    """All roles as they are called now, and by role the names that it had before, the latest first."""
+    """All roles with their current names, and the former names of each role, latest first."""
 
     roles: Mapping[str, Role]
     former: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -50,11 +53,11 @@ _known: Final[WeakKeyDictionary[Engine, tuple[object, RoleNames]]] = WeakKeyDict
 
 
 def role_names(session: Session) -> RoleNames:
-    """Return what the roles are called; a process reads them anew whenever it reads the names of units anew."""
-    engine, since = session.connection().engine, shared_names(session)
-    known = _known.get(engine)
-    if known is not None and known[0] is since:
-        return known[1]
+    """Return the names of the roles. The cache is reloaded whenever the cache of unit names is."""
+    engine, unit_name_cache = session.connection().engine, shared_names(session)
+    cached = _known.get(engine)
+    if cached is not None and cached[0] is unit_name_cache:
+        return cached[1]
     roles, former = dict(ROLES), dict[str, list[str]]()
     for row in session.scalars(select(RoleName).order_by(RoleName.id)):
         if row.role in roles:
@@ -62,23 +65,23 @@ def role_names(session: Session) -> RoleNames:
         if (role := find_role(row.role)) is not None:
             roles[row.role] = _renamed(role, row)
     names = RoleNames(roles, former)
-    if since is shared_names(session):  # else this session keeps to itself what it reads
-        _known[engine] = (since, names)
+    if unit_name_cache is shared_names(session):  # Otherwise this session must not share what it has read.
+        _known[engine] = (unit_name_cache, names)
     return names
 
 
 def names_at_hand(engine: Engine) -> RoleNames:
-    """Return what the roles were called when this process asked last, which it does with every request."""
+    """Return the role names that this process last loaded. Every request refreshes them."""
     return _known.get(engine, (None, SHIPPED))[1]
 
 
 def renamings_of(session: Session, role: str, *, limit: int) -> Sequence[RoleName]:
-    """Return how a role was renamed, the newest first."""
+    """Return the renamings of a role, newest first."""
     return session.scalars(select(RoleName).filter_by(role=role).order_by(RoleName.id.desc()).limit(limit)).all()
 
 
 def names_its_unit(role: Role) -> bool:
-    """Tell whether the holder of a role is called by some words and the name of the unit."""
+    """Return whether a role's title combines some text with the name of the unit."""
     return role.title_th not in ("", UNIT)
 
 
@@ -95,19 +98,20 @@ def rename_role(
     """Give a role another name.
 
     Args:
-        session: Where.
-        role: Which.
-        names: `name_th` and `name_en`; `title_th` and `title_en` are what stands before a unit, where not the name.
-        seen: The number of the newest renaming of it that the person has looked at; 0 where there was none.
-            None if the caller has compared the names.
-        reason: Why.
-        actor: Who.
-        now: When.
+        session: The database session.
+        role: The code of the role.
+        names: `name_th` and `name_en`. `title_th` and `title_en` are the text before a unit's name, if that differs
+            from the role's name.
+        seen: The id of the role's latest renaming that the user saw, or 0 if there was none. None if the caller has
+            compared the names.
+        reason: The reason for the renaming.
+        actor: The person who renames the role.
+        now: The current time.
 
     Raises:
-        UnknownRole: There is none.
-        RoleRenamed: Somebody has renamed it meanwhile.
-        RoleNameTaken: Another role is called so.
+        UnknownRole: There is no such role.
+        RoleRenamed: Somebody has renamed the role in the meantime.
+        RoleNameTaken: Another role has this name.
     """
     take_turns(session)
     renew_names(session)
@@ -130,6 +134,7 @@ def check_unused(session: Session, names: Mapping[str, str], role: str = "") -> 
 
 
 def _renamed(shipped: Role, row: RoleName) -> Role:
+    """Return a shipped role with the names and titles of a renaming."""
     role = replace(shipped, name_th=row.name_th, name_en=row.name_en)
     if not names_its_unit(shipped):
         return role

@@ -1,4 +1,4 @@
-"""How somebody signs for an office that is not theirs: their own post, the kind of acting, the post acted in."""
+"""Builds the lines under a signature: the signer's own post, the kind of acting, and the post they act in."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from workflows.organization.positions.titles import THAI, position_title
 from workflows.organization.roles import ROLES, split_group
 
 _MOST_POSTS: Final = 50  # of one person at one moment
-_RANKS: Final = {code: place for place, code in enumerate(ROLES)}
+_RANKS: Final = {code: rank for rank, code in enumerate(ROLES)}
 
 
 def posts_of(session: Session, capacity: str, at: dt.datetime, *, language: str = THAI) -> list[str]:
-    """Return the lines under the name of who signs in a capacity; none for an act from outside of the organisation."""
+    """Return the lines under the name of a person who signs in a capacity, or none for an external actor."""
     position, order_id = split_capacity(capacity)
     order = session.get(ActingOrder, order_id) if order_id is not None else None
     if order is not None:
@@ -30,29 +30,32 @@ def posts_of(session: Session, capacity: str, at: dt.datetime, *, language: str 
 
 def _by_order(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
     """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
-    how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
-    own = _own_post(session, order, at, language)
-    if own and language != THAI:
-        own, how = f"{own},", how.lower()
-    return [f"{own} {how}".strip(), position_title(session, order.position, language=language)]
+    kind_name = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
+    own_post = _own_post(session, order, at, language)
+    if own_post and language != THAI:
+        own_post, kind_name = f"{own_post},", kind_name.lower()
+    return [f"{own_post} {kind_name}".strip(), position_title(session, order.position, language=language)]
 
 
 def _own_post(session: Session, order: ActingOrder, at: dt.datetime, language: str) -> str:
-    """Return the post that somebody held then, the first in the unit acted for; the next line names that unit."""
+    """Return the highest post that the signer held at the time, preferring the unit for which they act.
+
+    A post in that unit omits the unit's name, because the next line has it.
+    """
     unit = split_group(order.position)[1]
 
-    def nearness(one: Holding) -> tuple[bool, int, int]:
-        role, place = split_group(one.position)
-        return place != unit, _RANKS.get(role, len(_RANKS)), one.id
+    def preference(appointment: Holding) -> tuple[bool, int, int]:
+        role, post_unit = split_group(appointment.position)
+        return post_unit != unit, _RANKS.get(role, len(_RANKS)), appointment.id
 
-    held = select(Holding).where(Holding.person_id == order.person_id, covers(Holding, at)).limit(_MOST_POSTS)
-    post = min(session.scalars(held), key=nearness, default=None)
+    appointments = select(Holding).where(Holding.person_id == order.person_id, covers(Holding, at)).limit(_MOST_POSTS)
+    post = min(session.scalars(appointments), key=preference, default=None)
     if post is None:
         return ""
     if post.title:
         return post.title
-    code, place = split_group(post.position)
+    code, post_unit = split_group(post.position)
     role = role_names(session).roles.get(code)
-    if role is None or place != unit:
+    if role is None or post_unit != unit:
         return position_title(session, post.position, language=language)
     return role.name_th if language == THAI else role.name_en

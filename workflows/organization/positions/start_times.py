@@ -1,4 +1,4 @@
-"""At which moment of a day somebody begins: as it begins, or when the one before them has ended on that very day."""
+"""Finds the moment at which a term can start on a day: midnight, or when the previous term ends that day."""
 
 from __future__ import annotations
 
@@ -15,18 +15,21 @@ _DAY = dt.timedelta(days=1)
 
 
 def first_today(session: Session, position: str, person_id: str, now: dt.datetime) -> dt.datetime:
-    """Return when somebody begins who is to begin today: positions begin with a day, not with a minute."""
+    """Return the start of a term that begins today. Terms start with the day, not at the time of entry."""
     return first_moment(session, position, person_id, moment_of(day_of(now), dt.time()))
 
 
 def first_moment(session: Session, position: str, person_id: str, day: dt.datetime) -> dt.datetime:
-    """Return when somebody can begin on a day: not before it is free, if it becomes free on that day."""
+    """Return the start of a day or, if the position becomes free during that day, that later moment."""
     moments = [day]
     for table in (Holding, ActingOrder):
-        theirs = true() if role_of(split_group(position)[0]).sole else table.person_id == person_id
-        ended = select(table.valid_to).where(
-            table.position == position, theirs, table.valid_to > day, table.valid_to < day + _DAY,
+        could_conflict = true() if role_of(split_group(position)[0]).sole else table.person_id == person_id
+        ends_that_day = select(table.valid_to).where(
+            table.position == position,
+            could_conflict,
+            table.valid_to > day,
+            table.valid_to < day + _DAY,
             table.valid_to > table.valid_from,
-        )  # fmt: skip
-        moments += [moment for moment in session.scalars(ended) if moment is not None]
+        )
+        moments += [moment for moment in session.scalars(ends_that_day) if moment is not None]
     return max(moments)

@@ -1,4 +1,4 @@
-"""The table of who may act for whom: as shipped, and as administrators have changed it, each change from a day on."""
+"""The rules for who may substitute for each role: the shipped defaults, and administrators' dated changes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,11 @@ from workflows.organization.safeguards.two_person_rule import guard
 
 @dataclass(frozen=True, slots=True)
 class Substitutes:
-    """The roles that may act for one, by rank: beside those who hold it too, and where there is nobody of these."""
+    """The roles that may substitute for a role, in two ranks.
+
+    The `office` roles are eligible along with other holders of the role itself. The `above` roles are eligible only if
+    none of those people is available.
+    """
 
     office: tuple[str, ...] = ()
     above: tuple[str, ...] = ()
@@ -40,15 +44,15 @@ SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
     "cluster_head": Substitutes(("governor", "deputy_governor", "cluster_committee"), ("cluster_office",)),
     "cluster_committee": Substitutes(("cluster_office",), ("cluster_head",)),
     "cluster_office": Substitutes(("cluster_committee",), ("cluster_head",)),
-    # The bodies of the nation are offices of their own, whatever they have in common.
+    # The national bodies count as separate offices, although they have the same unit.
     "regional_subcommittee": Substitutes((), ("policy_committee",)),
     "nesdc": Substitutes((), ("policy_committee",)),
     "central_team": Substitutes((), ("nesdc",)),
 }
-"""As shipped. What is missing here is done only by those who hold it."""
+"""The shipped rules. A role that is not listed can be covered only by its own holders."""
 
 APART: Final = frozenset({"system_admin", "auditor", "civil_society", "business"})
-"""Roles that act for nobody else, and for which nobody else acts, whatever anybody changes."""
+"""Roles that never substitute for other roles or have them as substitutes. No rule can change this."""
 
 _AROUND: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
     UnitKind.NATION: frozenset({UnitKind.NATION}),
@@ -57,7 +61,7 @@ _AROUND: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
     UnitKind.PROVINCE: frozenset({UnitKind.PROVINCE}),
     **dict.fromkeys(IN_PROVINCES, frozenset({UnitKind.PROVINCE})),
 }
-"""At which levels somebody is who may act for a role of one."""
+"""For each level of role, the levels from which its substitutes may come."""
 
 
 class SubstitutesChanged(DomainError):
@@ -76,26 +80,32 @@ class SubstitutesRefused(DomainError):
 
 
 def able_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
-    """Return the roles that a rule can let act for one; none for those that stay apart."""
+    """Return the roles that a rule may name as substitutes for a role. There are none for roles in `APART`."""
     if role in APART:
         return ()
-    around = _AROUND[role_of(role).level]
-    return tuple(code for code, each in names.roles.items() if each.level in around and code not in {role, *APART})
+    levels = _AROUND[role_of(role).level]
+    return tuple(
+        code for code, candidate in names.roles.items() if candidate.level in levels and code not in {role, *APART}
+    )
 
 
 def substitutes_at(session: Session, roles: Collection[str], at: dt.datetime) -> dict[str, Substitutes]:
-    """Return who may act for each of some roles at a moment."""
-    latest = (SubstituteRule.valid_from.desc(), SubstituteRule.id.desc())
-    place = func.row_number().over(partition_by=SubstituteRule.role, order_by=latest).label("place")
-    begun = select(SubstituteRule.id, place).where(SubstituteRule.role.in_(roles), SubstituteRule.valid_from <= at)
-    numbered = begun.subquery()
-    counts = select(SubstituteRule).join(numbered, numbered.c.id == SubstituteRule.id).where(numbered.c.place == 1)
-    changed = {rule.role: read_rule(rule) for rule in session.scalars(counts)}
-    return {role: changed.get(role, SUBSTITUTES.get(role, Substitutes())) for role in roles}
+    """Return the substitution rule that applies to each of these roles at a moment."""
+    latest_first = (SubstituteRule.valid_from.desc(), SubstituteRule.id.desc())
+    row_number = func.row_number().over(partition_by=SubstituteRule.role, order_by=latest_first).label("place")
+    started_rules = select(SubstituteRule.id, row_number).where(
+        SubstituteRule.role.in_(roles), SubstituteRule.valid_from <= at
+    )
+    numbered = started_rules.subquery()
+    current_rules = (
+        select(SubstituteRule).join(numbered, numbered.c.id == SubstituteRule.id).where(numbered.c.place == 1)
+    )
+    custom_rules = {rule.role: read_rule(rule) for rule in session.scalars(current_rules)}
+    return {role: custom_rules.get(role, SUBSTITUTES.get(role, Substitutes())) for role in roles}
 
 
 def read_rule(row: SubstituteRule) -> Substitutes:
-    """Return whom a saved rule names."""
+    """Return the substitute roles that a saved rule names."""
     return Substitutes(tuple(row.office.split()), tuple(row.above.split()))
 
 
@@ -114,7 +124,7 @@ def changes_after(session: Session, roles: Collection[str], at: dt.datetime) -> 
 def change_rule(
     session: Session,
     role: str,
-    able: Substitutes,
+    substitutes: Substitutes,
     *,
     start: dt.datetime,
     seen: int,
@@ -122,23 +132,23 @@ def change_rule(
     actor: Actor,
     now: dt.datetime,
 ) -> SubstituteRule:
-    """Say who may act for a role from a moment on; what was written by the rule of before stays valid.
+    """Set who may substitute for a role from a moment on. Records made under the previous rule stay valid.
 
     Args:
-        session: Where.
-        role: For whom.
-        able: Who may.
-        start: From when on.
-        seen: The number of the newest rule for the role that the person has looked at; 0 where there was none.
-        reason: Why.
-        actor: Who says so.
-        now: When.
+        session: The database session.
+        role: The role that needs substitutes.
+        substitutes: The roles that may substitute.
+        start: When the rule takes effect.
+        seen: The id of the role's latest rule that the user saw, or 0 if there was none.
+        reason: The reason for the change.
+        actor: The person who changes the rule.
+        now: The current time.
 
     Raises:
-        SubstitutesRefused: A role can not act for this one, or is named twice.
-        SubstitutesChanged: Somebody has saved another rule for it meanwhile.
+        SubstitutesRefused: A role cannot substitute for this one, or is named twice.
+        SubstitutesChanged: Somebody has saved another rule for the role in the meantime.
     """
-    named, allowed = (*able.office, *able.above), able_roles(role, role_names(session))
+    named, allowed = (*substitutes.office, *substitutes.above), able_roles(role, role_names(session))
     if not set(named) <= set(allowed) or len(set(named)) < len(named):
         raise SubstitutesRefused(f"Expected some of {allowed} for {role}, each once, but got {named}.", role=role)
     take_turns(session)
@@ -147,9 +157,15 @@ def change_rule(
     if newest != seen:
         raise SubstitutesChanged(f"Expected rule {seen} of {role} to be the newest, but {newest} is.", role=role)
     row = SubstituteRule(
-        role=role, office=" ".join(able.office), above=" ".join(able.above), valid_from=start, saved_at=now,
-        saved_by=actor.id, capacity=actor.capacity, reason=reason,
-    )  # fmt: skip
+        role=role,
+        office=" ".join(substitutes.office),
+        above=" ".join(substitutes.above),
+        valid_from=start,
+        saved_at=now,
+        saved_by=actor.id,
+        capacity=actor.capacity,
+        reason=reason,
+    )
     session.add(row)
     session.flush()
     return row

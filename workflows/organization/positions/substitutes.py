@@ -1,4 +1,7 @@
-"""Who may act for whom: people of the same office and its deputies, by rank; whoever is alone, the office above."""
+"""Decides who is eligible to substitute in a position.
+
+Colleagues and deputies in the same office come first. If there are none, the office above is eligible.
+"""
 
 from __future__ import annotations
 
@@ -15,28 +18,28 @@ from workflows.organization.positions.substitute_rules import changes_after, sub
 from workflows.organization.roles import UnitKind, near, role_of, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 
-_MOST_PEOPLE: Final = 50  # so many have not all written a plan
-_MOST_ENDS: Final = 10  # an office in which more terms end is not left empty soon
+_MOST_PEOPLE: Final = 50  # Among this many people, somebody has not written a plan.
+_MOST_ENDS: Final = 10  # An office with more ending terms than this will not be empty soon.
 
 
 def able_positions(session: Session, position: str, at: dt.datetime, *, without: Collection[str]) -> tuple[str, ...]:
-    """Return the positions whose holders may act in one, by rank.
+    """Return the positions whose holders may act in a position, in order of rank.
 
-    Those of the office above are among them only where the office has nobody else than those left out, and than
-    those who could not sign there because they have written a plan.
+    Positions of the office above are included only if the office itself has nobody available. People in `without` are
+    not available, nor are people who may not sign in the position because they wrote a plan.
     """
     office, above = ranks_of(session, position, at)
     if not above:
         return office
-    there = select(Holding.person_id).where(
+    colleagues = select(Holding.person_id).where(
         Holding.position.in_(office), covers(Holding, at), Holding.person_id.not_in(set(without))
     )
-    people = set(session.scalars(there.limit(_MOST_PEOPLE)))
+    people = set(session.scalars(colleagues.limit(_MOST_PEOPLE)))
     return office if people.difference(barred_among(session, position, people)) else (*office, *above)
 
 
 def ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return the positions that the rule names for one: those of its office, and those that come after them."""
+    """Return the two ranks of positions that may substitute for a position: its own office, then the one above."""
     role, unit = split_group(position)
     known = substitutes_at(session, [role], at)[role]
     office, above = ([each for other in rank for each in _places(other, unit)] for rank in (known.office, known.above))
@@ -46,75 +49,85 @@ def ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[st
 def able_from_now_on(
     session: Session, positions: Collection[str], at: dt.datetime, *, without: Collection[str]
 ) -> list[str]:
-    """Return the positions whose holders may act in some of others: at a moment, by rules to come, as terms end."""
+    """Return the positions whose holders may act in any of `positions`, at `at` or later.
+
+    A position can become eligible later because a new rule takes effect or because appointments end.
+    """
     roles = {split_group(position)[0] for position in positions}
     moments = [at, *(rule.valid_from for rule in changes_after(session, roles, at))]
 
-    def able(*when: dt.datetime) -> set[str]:
+    def eligible_at(*times: dt.datetime) -> set[str]:
         return {
-            each for one in positions for then in when for each in able_positions(session, one, then, without=without)
+            code
+            for position in positions
+            for moment in times
+            for code in able_positions(session, position, moment, without=without)
         }
 
-    found = able(*moments)
-    ending = select(Holding.valid_to).where(Holding.position.in_(found), Holding.valid_to > at).distinct()
+    eligible = eligible_at(*moments)
+    ending = select(Holding.valid_to).where(Holding.position.in_(eligible), Holding.valid_to > at).distinct()
     ends = session.scalars(ending.order_by(Holding.valid_to).limit(_MOST_ENDS)).all()
-    return sorted(found | able(*filter(None, ends)))
+    return sorted(eligible | eligible_at(*filter(None, ends)))
 
 
 def may_act_for(session: Session, person: str, position: str, at: dt.datetime, *, without: Collection[str]) -> bool:
-    """Tell whether a person may act in a position of others; what they only act in themselves does not count."""
-    able = able_positions(session, position, at, without=without)
-    held = select(Holding.id).where(Holding.person_id == person, Holding.position.in_(able), covers(Holding, at))
-    return session.scalar(held.limit(1)) is not None
+    """Return whether a person is eligible to act in a position. Only appointments count, not acting orders."""
+    eligible = able_positions(session, position, at, without=without)
+    appointments = select(Holding.id).where(
+        Holding.person_id == person, Holding.position.in_(eligible), covers(Holding, at)
+    )
+    return session.scalar(appointments.limit(1)) is not None
 
 
 def first_able(session: Session, person: str, position: str, start: dt.datetime) -> dt.datetime | None:
-    """Return the first moment from one on at which a person may act in a position by an order; None where never."""
+    """Return the first moment from `start` at which a person is eligible to act in a position, or None if never."""
 
-    def may(at: dt.datetime) -> bool:
+    def is_eligible(at: dt.datetime) -> bool:
         return may_act_for(session, person, position, at, without=holders_at(session, position, at))
 
-    if may(start):
+    if is_eligible(start):
         return start
-    begun = session.scalars(select(Holding.valid_from).where(Holding.person_id == person, Holding.valid_from > start))
-    ruled = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
-    return next(filter(may, sorted({*begun, *ruled})), None)
+    appointment_starts = session.scalars(
+        select(Holding.valid_from).where(Holding.person_id == person, Holding.valid_from > start)
+    )
+    rule_starts = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
+    return next(filter(is_eligible, sorted({*appointment_starts, *rule_starts})), None)
 
 
 def able_until(
     session: Session, person: str, position: str, start: dt.datetime, *, without: Collection[str]
 ) -> dt.datetime | None:
-    """Return when the positions end by which a person may act in another from a moment on; None where they go on."""
+    """Return when the appointments end that make a person eligible for a position, or None if they have no end."""
     return held_until(session, [person], able_positions(session, position, start, without=without), start)[person]
 
 
 def held_until(
     session: Session, people: Collection[str], positions: Collection[str], start: dt.datetime
 ) -> dict[str, dt.datetime | None]:
-    """Return until when each of some people holds any of these positions without a gap; None where that goes on."""
-    held = select(Holding).where(
+    """Return until when each person holds any of these positions without a gap. None means indefinitely."""
+    appointments = select(Holding).where(
         Holding.person_id.in_(people), Holding.position.in_(positions), overlaps(Holding, start, None)
     )
-    found: dict[str, dt.datetime | None] = dict.fromkeys(people, start)
-    for one in session.scalars(held.order_by(Holding.valid_from)):
-        until = found[one.person_id]
-        if until is not None and one.valid_from <= until:
-            found[one.person_id] = one.valid_to and max(until, one.valid_to)
-    return found
+    end_by_person: dict[str, dt.datetime | None] = dict.fromkeys(people, start)
+    for appointment in session.scalars(appointments.order_by(Holding.valid_from)):
+        until = end_by_person[appointment.person_id]
+        if until is not None and appointment.valid_from <= until:
+            end_by_person[appointment.person_id] = appointment.valid_to and max(until, appointment.valid_to)
+    return end_by_person
 
 
 def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:
-    """Return who holds a position: they need no order to act in it."""
+    """Return the holders of a position, who need no order to act in it."""
     return set(session.scalars(select(Holding.person_id).where(Holding.position == position, covers(Holding, at))))
 
 
 def _places(role: str, unit: str) -> Iterator[str]:
-    """Yield where a role is that may act for one at a unit: there, around it, or in the provinces of a cluster."""
+    """Yield a substitute role's positions for a unit: at the unit, above it, or in a cluster's provinces."""
     if role_of(role).level is UnitKind.PROVINCE and unit not in provinces():
         members = [code for code, province in provinces().items() if province.cluster == unit]
         if members:
             yield from (f"{role}@{code}" for code in members)
             return
-    place = near(role, unit)
-    if place is not None:
-        yield place
+    position = near(role, unit)
+    if position is not None:
+        yield position

@@ -1,4 +1,4 @@
-"""Somebody moves to another position, and somebody follows: one holding ends where the next begins."""
+"""Records transfers and successions, in which one appointment ends at the moment when the next begins."""
 
 from __future__ import annotations
 
@@ -28,19 +28,19 @@ def move(
     actor: Actor,
     now: dt.datetime,
 ) -> Holding:
-    """Let a person give up one position and hold another from the same moment on.
+    """End a person's appointment and appoint them to another position at the same moment.
 
     Raises:
-        UnknownRecord: There is no such holding.
+        UnknownRecord: There is no such appointment.
         UnknownRole: There is no such position.
-        PeriodRefused: The holding is over by then, or nobody says why it ends.
+        PeriodRefused: The appointment is over by then, or no reason is given.
         PositionTaken: The other position is not free then.
     """
     guard(session, actor, "appoint", "dismiss")
-    holding = get_holding(session, holding_id)
-    bring_to_end(holding, at, reason, actor, now=now)
+    appointment = get_holding(session, holding_id)
+    bring_to_end(appointment, at, reason, actor, now=now)
     session.flush()
-    return appoint(session, holding.person_id, position, start=at, title=title, actor=actor, now=now)
+    return appoint(session, appointment.person_id, position, start=at, title=title, actor=actor, now=now)
 
 
 def succeed(
@@ -55,80 +55,85 @@ def succeed(
     actor: Actor,
     now: dt.datetime,
 ) -> Holding:
-    """Let somebody follow in a position: whoever is there holds it up to that moment, and leaves the work to them.
+    """Appoint a successor to a position. The predecessor's appointment ends then, and their tasks pass on.
 
     Args:
-        session: Where.
-        position: Which.
-        person_id: Who comes.
-        start: From when on.
-        title: Of the job.
-        after: The holding that ends; needed where several hold the position.
-        reason: Why it ends.
-        actor: Who says so.
-        now: When.
+        session: The database session.
+        position: The position to fill.
+        person_id: The successor.
+        start: When the successor takes over.
+        title: The successor's job title.
+        after: The id of the appointment that ends. It is needed if several people can hold the position.
+        reason: Why the predecessor's appointment ends.
+        actor: The person who records the succession.
+        now: The current time.
 
     Raises:
-        UnknownRecord: There is no such holding of this position.
+        UnknownRecord: The position has no such appointment.
         UnknownPerson: There is no such person.
         UnknownRole: There is no such position.
-        PeriodRefused: It would end before it began, or nobody says why it ends.
-        PositionTaken: Somebody else comes then, or the person is there already.
+        PeriodRefused: The predecessor's appointment would end before it began, or no reason is given.
+        PositionTaken: Somebody else is appointed for that time, or the person already holds the position.
     """
     guard(session, actor, "appoint", "dismiss")
-    before = get_holding(session, after) if after is not None else _last_holding(session, position, start)
-    if before is not None:
-        if before.position != position:
+    predecessor = get_holding(session, after) if after is not None else _last_holding(session, position, start)
+    if predecessor is not None:
+        if predecessor.position != position:
             raise UnknownRecord(f"Expected a holding of {position}, but {after} is another.", holding=after)
-        if before.valid_to is None or before.valid_to > start:
-            bring_to_end(before, start, reason, actor, now=now)
+        if predecessor.valid_to is None or predecessor.valid_to > start:
+            bring_to_end(predecessor, start, reason, actor, now=now)
             session.flush()
     _end_acting(
         session, position, max(start, now), reason, actor, now=now
     )  # until today they have acted by their order
-    follows = before.id if before is not None else None
-    return appoint(session, person_id, position, start=start, title=title, replaces=follows, actor=actor, now=now)
+    predecessor_id = predecessor.id if predecessor is not None else None
+    return appoint(
+        session, person_id, position, start=start, title=title, replaces=predecessor_id, actor=actor, now=now
+    )
 
 
 def has_moved(session: Session, person_id: str, since: dt.datetime, until: dt.datetime) -> bool:
-    """Tell whether somebody has gone from one position straight to another meanwhile, or that was written then."""
-    left, begun = aliased(Holding), aliased(Holding)
-    moved = (
-        select(left.id)
-        .join(begun, (begun.person_id == left.person_id) & (begun.valid_from == left.valid_to))
-        .where(left.person_id == person_id, or_(left.valid_to > since, left.acted_until > since))
-        .where(left.valid_to <= until)
-        .where(left.valid_to > left.valid_from, or_(begun.valid_to.is_(None), begun.valid_to > begun.valid_from))
+    """Return whether a person's direct transfer between positions took effect, or was recorded, in a period."""
+    origin, destination = aliased(Holding), aliased(Holding)
+    transfers = (
+        select(origin.id)
+        .join(destination, (destination.person_id == origin.person_id) & (destination.valid_from == origin.valid_to))
+        .where(origin.person_id == person_id, or_(origin.valid_to > since, origin.acted_until > since))
+        .where(origin.valid_to <= until)
+        .where(
+            origin.valid_to > origin.valid_from,
+            or_(destination.valid_to.is_(None), destination.valid_to > destination.valid_from),
+        )
     )
-    return session.scalar(moved.limit(1)) is not None
+    return session.scalar(transfers.limit(1)) is not None
 
 
 def written_since(session: Session, person_id: str, since: dt.datetime) -> set[str]:
-    """Return the positions that somebody was given after a moment, whatever day they begin with."""
-    later = (
+    """Return the positions that were recorded for a person after a moment, whatever their start date."""
+    queries = (
         select(table.position).where(table.person_id == person_id, table.recorded_at > since)
         for table in (Holding, ActingOrder)
     )
-    return set(session.scalars(union(*later)))
+    return set(session.scalars(union(*queries)))
 
 
 def _end_acting(
     session: Session, position: str, at: dt.datetime, reason: str, actor: Actor, *, now: dt.datetime
 ) -> None:
-    """End the orders by which somebody acts in the place of a holder: from now on there is one."""
+    """End the orders to act in place of a position's holder, because the position now has a holder."""
     if not role_of(get_position(session, position).role).sole:
         return
     in_place = (ActingOrder.position == position) & (ActingOrder.kind == ActingKind.IN_PLACE)
-    still = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > at)
-    for order in session.scalars(select(ActingOrder).where(in_place, still)).all():
+    is_unexpired = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > at)
+    for order in session.scalars(select(ActingOrder).where(in_place, is_unexpired)).all():
         bring_to_end(order, max(at, order.valid_from), reason, actor, now=now)
     session.flush()
 
 
 def _last_holding(session: Session, position: str, at: dt.datetime) -> Holding | None:
-    """Return who holds a position up to a moment, or held it last, where only one person can."""
+    """Return the last appointment to a single-holder position that began before a moment."""
     if not role_of(get_position(session, position).role).sole:
         return None
-    began = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    before = select(Holding).where(Holding.position == position, Holding.valid_from < at, began)
-    return session.scalars(before.order_by(Holding.valid_from.desc()).limit(1)).first()
+    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
+    earlier = select(Holding).where(Holding.position == position, Holding.valid_from < at, is_not_cancelled)
+    return session.scalars(earlier.order_by(Holding.valid_from.desc()).limit(1)).first()

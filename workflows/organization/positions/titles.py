@@ -1,4 +1,4 @@
-"""Positions and capacities in words: "ผู้ว่าราชการจังหวัดลำปาง", and by which order somebody acts in one."""
+"""Builds display titles for positions ("ผู้ว่าราชการจังหวัดลำปาง") and for the orders under which people act."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ THAI: Final = "th"
 
 
 def unit_name(unit: Unit | UnitNames, *, language: str = THAI) -> str:
-    """Return a unit as it is written alone."""
+    """Return a unit's full name in a language."""
     return unit.name_th if language == THAI else unit.name_en
 
 
 def position_titles(session: Session, positions: Iterable[str], *, language: str = THAI) -> dict[str, str]:
-    """Return positions in words; what is no position of ours comes back as it is."""
+    """Return the title of each position. The code of an unknown position is returned unchanged."""
     split = {position: split_group(position) for position in positions}
     units = unit_names(session, {unit for _, unit in split.values()})
     roles, titles = role_names(session).roles if units else {}, {}
@@ -38,18 +38,18 @@ def position_titles(session: Session, positions: Iterable[str], *, language: str
 
 
 def position_title(session: Session, position: str, *, language: str = THAI) -> str:
-    """Return one position in words."""
+    """Return the title of one position."""
     return position_titles(session, [position], language=language)[position]
 
 
 def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
-    """Return as what somebody acts: "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"."""
+    """Return the title of a person who acts in a position, such as "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"."""
     return f"{KIND_NAMES[kind]}{title}" if language == THAI else f"{KIND_NAMES_EN[kind]} {title}"
 
 
 def order_words(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
-    """Return how somebody acts for an office: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
-    number = canonical(number)  # in the digits of the date beside it
+    """Describe an acting order: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
+    number = canonical(number)  # Use the same digits as the date next to it.
     if language == THAI:
         paper = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "") if number else ""
         return KIND_NAMES[kind] + (paper or (f" ตามบันทึกลงวันที่ {dated}" if dated else ""))

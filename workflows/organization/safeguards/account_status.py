@@ -1,4 +1,4 @@
-"""What only the host knows of people, as questions that it leaves here: who can sign in, whose account is closed."""
+"""Holds queries for facts that only the host application knows, such as who can sign in."""
 
 from __future__ import annotations
 
@@ -14,33 +14,39 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 Question: TypeAlias = "Select[*tuple[Any, ...]]"
-"""Its first column is the id of a person."""
+"""A query whose first column is the id of a person."""
 
 
 class HostQuestion:
-    """A question for ids of people, by installation: one process may hold several, and a demo counts otherwise."""
+    """A query for ids of people, which the host application registers for each installation.
+
+    One process may serve several installations, and a demo uses different criteria.
+    """
 
     def __init__(self) -> None:
         self._asked: WeakKeyDictionary[Engine, Question] = WeakKeyDictionary()
 
-    def know(self, engine: ProcessEngine, question: Question) -> None:
-        """From now on ask this question in the database of an engine."""
+    def know(self, engine: ProcessEngine, query: Question) -> None:
+        """Register the query for an engine's database."""
         with engine.reading() as read:
-            self._asked[read.session.connection().engine] = question
+            self._asked[read.session.connection().engine] = query
 
     def of(self, session: Session) -> Question | None:
-        """Return the question; None where the host has left none."""
+        """Return the query for the session's database, or None if the host has registered none."""
         return self._asked.get(session.connection().engine)
 
     def among(self, session: Session, people: Collection[str], *, otherwise: Collection[str] = ()) -> set[str]:
-        """Return those of some people whom it finds; `otherwise` where the host has left none."""
-        question = self.of(session)
-        if question is None:
+        """Return the given people that the query finds, or `otherwise` if the host has registered no query."""
+        query = self.of(session)
+        if query is None:
             return set(otherwise)
-        return set(session.scalars(question.where(question.selected_columns[0].in_(people)))) if people else set()
+        return set(session.scalars(query.where(query.selected_columns[0].in_(people)))) if people else set()
 
 
 OPENINGS: Final = HostQuestion()
-"""The actions that let another person into an account: its owner, the kind, the requester, the approver, the time."""
+"""Finds actions that gave somebody access to another person's account.
+
+The columns are the account's owner, the kind of action, the requester, the approver and the time.
+"""
 RECENT: Final = dt.timedelta(days=30)
-"""How long a new appointment or a new way into an account counts as recent."""
+"""How long a new appointment or new access to an account counts as recent."""

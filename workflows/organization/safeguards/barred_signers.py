@@ -1,4 +1,4 @@
-"""Who could not sign in a position what waits there or will, having written it; the room of plans knows that."""
+"""Finds people who may not sign a plan because they wrote it. The plans package supplies the authors."""
 
 from __future__ import annotations
 
@@ -11,21 +11,21 @@ from workflows.core.hooks import Hook
 from workflows.organization.roles import split_group
 
 SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
-"""The roles whose tasks in a plan are signatures and resolutions on what others have written."""
+"""The roles that sign, or pass resolutions on, plans that others have written."""
 
 Authors = Callable[[Session, str, Collection[str]], Mapping[str, str]]
-"""Tells who of some people has written a running plan of a unit, each with its title."""
+"""Returns which of the given people wrote a unit's plan in progress, each with the plan's title."""
 
 PLAN_AUTHORS: Final = Hook[Authors]("plan authors")
 
 
 def signs(positions: Collection[str]) -> bool:
-    """Tell whether one of some positions signs what others have written."""
+    """Return whether any of these positions signs what others have written."""
     return any(split_group(position)[0] in SIGNERS for position in positions)
 
 
 def barred_among(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
-    """Return those of some people who could not sign everything in a position, each with what they have written."""
+    """Return the given people who may not sign every plan in a position, each with the plan that they wrote."""
     find_authors = PLAN_AUTHORS.find()
     if find_authors is None or not people or not signs([position]):
         return {}

@@ -1,4 +1,4 @@
-"""Whose account is closed, as the host says: they are in their positions, and no task reaches them."""
+"""Finds people whose account the host application has closed. They keep their positions but get no tasks."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ if TYPE_CHECKING:
 _CLOSED: Final = HostQuestion()
 
 
-def know_closed(engine: ProcessEngine, whose_is_closed: Select[str]) -> None:
-    """From now on ask this question for the ids of all people whose account is closed."""
-    _CLOSED.know(engine, whose_is_closed)
+def know_closed(engine: ProcessEngine, query: Select[str]) -> None:
+    """Register the query for the ids of all people whose account is closed."""
+    _CLOSED.know(engine, query)
 
 
 def closed_among(session: Session, people: Collection[str]) -> set[str]:
-    """Return those of some people whose account is closed."""
+    """Return the given people whose account is closed."""
     return _CLOSED.among(session, people)

@@ -1,4 +1,4 @@
-"""An installation keeps an administrator who can sign in: whatever would end the last one is refused."""
+"""Refuses any change that would leave an installation without an administrator who can sign in."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ _WHO_SIGNS_IN: Final = HostQuestion()
 
 
 def keep_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None:
-    """From now on refuse every transaction that leaves no such administrator, whatever it does to get there.
+    """From now on, refuse every transaction that leaves no administrator who can sign in.
 
-    Positions without an end count: who has one now, or by the time at which the other one ends.
+    Only open-ended appointments count. One must have begun by now, or by the time the other administrator leaves.
 
     Args:
-        engine: Whose transactions.
-        who_signs_in: The ids of all people who can sign in; accounts are the host's matter.
+        engine: The engine whose transactions are checked.
+        who_signs_in: A query for the ids of all people who can sign in. The host application manages accounts.
     """
     _listen()
     _WHO_SIGNS_IN.know(engine, who_signs_in)
@@ -44,52 +44,52 @@ def _listen() -> None:
 
 
 def stands_alone(session: Session, person_id: str, at: dt.datetime | None) -> bool:
-    """Tell whether nobody else is an administrator who can sign in: then there is no second person to ask."""
+    """Return whether a person is the only administrator who can sign in, so that no second person can approve."""
     return administrators(session, at) == [person_id]
 
 
 def is_appointed(session: Session, person_id: str, at: dt.datetime) -> bool:
-    """Tell whether somebody is an administrator, or will be."""
-    lasts = or_(Holding.valid_to.is_(None), Holding.valid_to > at)
-    held = select(Holding.id).where(Holding.person_id == person_id, Holding.position == ADMIN, lasts)
-    return session.scalar(held.limit(1)) is not None
+    """Return whether a person is an administrator, or will become one."""
+    is_unexpired = or_(Holding.valid_to.is_(None), Holding.valid_to > at)
+    appointments = select(Holding.id).where(Holding.person_id == person_id, Holding.position == ADMIN, is_unexpired)
+    return session.scalar(appointments.limit(1)) is not None
 
 
 def administrators(session: Session, at: dt.datetime | None) -> list[str]:
-    """Return administrators who can sign in, two at most: whether there is one, and whether there is a second.
+    """Return up to two administrators who can sign in, which is enough to know whether there is a second.
 
-    Without a moment those count who have no last day.
+    If `at` is None, only open-ended appointments count.
     """
-    is_there = (
+    is_in_office = (
         Holding.valid_to.is_(None)
         if at is None
         else and_(Holding.valid_from <= at, or_(Holding.valid_to.is_(None), Holding.valid_to > at))
     )
-    return list(session.scalars(_who_can_sign_in(session, is_there).limit(2)))
+    return list(session.scalars(_who_can_sign_in(session, is_in_office).limit(2)))
 
 
 def can_sign_in(session: Session, people: Collection[str]) -> set[str]:
-    """Return those of some people who can sign in."""
+    """Return the given people who can sign in."""
     return _WHO_SIGNS_IN.among(session, people, otherwise=people)
 
 
-def _who_can_sign_in(session: Session, *are_there: ColumnElement[bool]) -> Select[str]:
-    """Return the question for administrators in whose positions these conditions hold, and who can sign in."""
-    there = select(Holding.person_id).distinct().join(Person, Person.id == Holding.person_id)
-    there = there.where(Holding.position == ADMIN, Person.left_at.is_(None), *are_there)
+def _who_can_sign_in(session: Session, *conditions: ColumnElement[bool]) -> Select[str]:
+    """Return a query for the administrators who can sign in and whose appointments meet these conditions."""
+    query = select(Holding.person_id).distinct().join(Person, Person.id == Holding.person_id)
+    query = query.where(Holding.position == ADMIN, Person.left_at.is_(None), *conditions)
     who_signs_in = _WHO_SIGNS_IN.of(session)
     if who_signs_in is None:
-        return there
-    return there.where(who_signs_in.where(who_signs_in.selected_columns[0] == Holding.person_id).exists())
+        return query
+    return query.where(who_signs_in.where(who_signs_in.selected_columns[0] == Holding.person_id).exists())
 
 
 def take_turns(session: Session) -> None:
-    """Let administrators wait who change rules or rights at the same moment: then they see what has become of these."""
+    """Take the lock that serialises changes of rules and rights, so that each change sees the previous one."""
     session.execute(select(Position.code).where(Position.code == ADMIN).with_for_update(key_share=True))
 
 
 def shut_out(session: Session, person_id: str) -> None:
-    """Say that somebody can no longer sign in: that counts like the end of their position."""
+    """Note in the session that a person can no longer sign in, which counts like the end of their appointment."""
     session.info.setdefault(_SHUT_OUT, set()).add(person_id)
 
 
@@ -100,35 +100,35 @@ def _note(session: Session, _flush: UOWTransaction) -> None:
             ending.update((row.person_id, end) for end in _ends(row))
 
 
-def _ends(row: Holding) -> Iterator[dt.datetime]:
-    """Yield when a position ends that had no end, or that it begins later than it did."""
-    ended, begun = get_history(row, "valid_to"), get_history(row, "valid_from")
-    if ended.deleted and ended.deleted[0] is None and row.valid_to is not None:
-        yield row.valid_to
-    elif row.valid_to is None and begun.deleted and begun.deleted[0] < row.valid_from:
-        yield begun.deleted[0]
+def _ends(appointment: Holding) -> Iterator[dt.datetime]:
+    """Yield the new end of a previously open-ended appointment, or its old start if it now begins later."""
+    end_history, start_history = get_history(appointment, "valid_to"), get_history(appointment, "valid_from")
+    if end_history.deleted and end_history.deleted[0] is None and appointment.valid_to is not None:
+        yield appointment.valid_to
+    elif appointment.valid_to is None and start_history.deleted and start_history.deleted[0] < appointment.valid_from:
+        yield start_history.deleted[0]
 
 
 def check_administrator_remains(session: Session) -> None:
     """Raise `AdministratorNeeded` if this transaction leaves no administrator. Every commit runs this."""
     session.flush()
-    ending, out = session.info.get(_ENDING, {}), session.info.get(_SHUT_OUT, ())
-    if not ending and not out:
+    ending, locked_out = session.info.get(_ENDING, {}), session.info.get(_SHUT_OUT, ())
+    if not ending and not locked_out:
         return
     who_signs_in = _WHO_SIGNS_IN.of(session)
     if who_signs_in is None:
         return
     take_turns(session)
-    could = select(Person.id).where(Person.id.in_(ending), Person.id.in_(who_signs_in))
-    lost = set(session.scalars(could)) if ending else set()
-    if out:
-        shut = Holding.position == ADMIN, Holding.valid_to.is_(None), Holding.person_id.in_(out)
-        lost |= set(session.scalars(select(Holding.person_id).where(*shut)))
-    if not lost:
+    able_to_sign_in = select(Person.id).where(Person.id.in_(ending), Person.id.in_(who_signs_in))
+    lost_administrators = set(session.scalars(able_to_sign_in)) if ending else set()
+    if locked_out:
+        conditions = Holding.position == ADMIN, Holding.valid_to.is_(None), Holding.person_id.in_(locked_out)
+        lost_administrators |= set(session.scalars(select(Holding.person_id).where(*conditions)))
+    if not lost_administrators:
         return
-    by = max([session.info["now"], *(ending[person] for person in lost if person in ending)])
-    stays = _who_can_sign_in(session, Holding.valid_to.is_(None), Holding.valid_from <= by)
-    if session.scalar(stays.limit(1)) is None:
+    needed_by = max([session.info["now"], *(ending[person] for person in lost_administrators if person in ending)])
+    remaining = _who_can_sign_in(session, Holding.valid_to.is_(None), Holding.valid_from <= needed_by)
+    if session.scalar(remaining.limit(1)) is None:
         raise AdministratorNeeded(
             "Expected an administrator to remain who can sign in, but this would end the last one: "
             "appoint another one without a last day first, and let them sign in once."

@@ -1,4 +1,4 @@
-"""The rule of the second person: which acts nobody does without another's approval."""
+"""The two-person rule, which defines the actions that need a second person's approval."""
 
 from __future__ import annotations
 
@@ -22,29 +22,30 @@ if TYPE_CHECKING:
 FOR_TWO: Final = {
     "repair": True,  # tokens are moved, skipped, repeated or dropped
     "set_variables": True,
-    "retry_incident": False,  # it does nothing but what the plan does anyway
+    "retry_incident": False,  # a retry does only what the plan would do anyway
     "cancel": True,
-    "appoint": True,  # administrators, and anybody to a position outside one's own office
-    "dismiss": True,  # the end of such a position or order, or fewer days; closing the account of whoever holds one
-    "account_access": True,  # a way into an account that is in use: a slip, another address, no second step, reopening
-    "acting_order": True,  # by somebody who is neither its holder nor their superior
-    "reminders": True,  # taken out of a ladder
-    "days_off": True,  # of more than one province
-    "texts": True,  # of messages
-    "enclosures": True,  # which files a step asks for
-    "findings": True,  # which of them block a step
+    "appoint": True,  # appointing administrators, or appointing anybody outside one's own office
+    "dismiss": True,  # ending or shortening such an appointment or order; closing its holder's account
+    # for an account in use: a printed link, a new email address, a two-factor reset, reopening
+    "account_access": True,
+    "acting_order": True,  # issued by somebody who is neither the position's holder nor their superior
+    "reminders": True,  # removing reminders from an escalation policy
+    "days_off": True,  # changing the holidays of more than one province
+    "texts": True,  # changing the texts of messages
+    "enclosures": True,  # changing which files a step requires
+    "findings": True,  # changing which findings block a step
     "forms": True,  # a new version of the official forms
-    "substitutes": True,  # who may act for whom
+    "substitutes": True,  # changing who may substitute for whom
 }
-"""The table of acts for which a second person can be asked, each with whether the product asks one by itself.
+"""The actions that can require two-person approval, each with whether it does so by default.
 
-The first four are those of the engine, as the policy is asked about them.
+The first four are engine actions, under the names that the engine passes to the permission policy.
 """
 
 ALWAYS: Final = frozenset({"leave_out", "lower_rule", "service_account", "seal_certificate"})
-"""What no rule leaves to one person: skipping a body's decision, relaxing the rule, and trusting other systems."""
+"""Actions that no rule can exempt: skipping a body's decision, relaxing the rule, and trusting other systems."""
 
-_BY_ITSELF: Final = frozenset(act for act, asks in FOR_TWO.items() if asks)
+_BY_ITSELF: Final = frozenset(action for action, is_required in FOR_TWO.items() if is_required)
 OF_HEADS: Final = frozenset({"appoint", "acting_order", "dismiss"})
 """The actions for which the head of an office needs approval only if the installation has two administrators."""
 
@@ -66,13 +67,13 @@ class SecondPersonNeeded(NotAuthorized):
 
 
 def set_single_administrator(engine: ProcessEngine, *, enabled: bool) -> None:
-    """Pass on the operator's setting that lets people act alone although there are other administrators."""
+    """Store the operator's setting that lets people act alone although there are other administrators."""
     with engine.reading() as read:
         _SINGLE_ADMINISTRATOR[read.session.connection().engine] = enabled
 
 
 def acts_alone(session: Session, person_id: str) -> bool:
-    """Tell whether a person needs no approval, because of the operator's setting or as the only administrator."""
+    """Return whether a person needs no approval, because of the operator's setting or as the only administrator."""
     is_set = _SINGLE_ADMINISTRATOR.get(session.connection().engine, False)
     return is_set or stands_alone(session, person_id, session.info.get("now"))
 
@@ -99,47 +100,47 @@ def guard(session: Session, actor: Actor, *actions: str) -> None:
 
 
 def acts_for_two(session: Session) -> frozenset[str]:
-    """Return the acts for which a second person is asked, the same of everybody.
+    """Return the actions that need two-person approval. They are the same for everybody.
 
-    What one has added holds at once; what one has taken out holds for nobody until another has saved the rule without
-    it, too. Where the register knows no administrator who can sign in, the host decides: then only what a rule says
-    counts.
+    An added action applies at once. A removal takes effect only when a second person has also saved the rule without
+    that action. If the register has no administrator who can sign in, the host application decides, so only saved rules
+    count and the defaults do not.
     """
-    saved = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
-    found: frozenset[str] = frozenset()
-    for rule in saved:
-        found |= _of(rule, session)
-        if rule.saved_by == SYSTEM.id or rule.saved_by != saved[0].saved_by:
-            return found
-    return found | _by_itself(session)
+    saved_rules = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
+    actions: frozenset[str] = frozenset()
+    for rule in saved_rules:
+        actions |= _of(rule, session)
+        if rule.saved_by == SYSTEM.id or rule.saved_by != saved_rules[0].saved_by:
+            return actions
+    return actions | _by_itself(session)
 
 
 def not_agreed(session: Session) -> frozenset[str]:
-    """Return the acts that one has taken out of the rule, and that are for two until another agrees."""
+    """Return the actions that one person has removed from the rule, but that need approval until another agrees."""
     newest = rules(session, limit=1)
     return acts_for_two(session) - _of(newest[0], session) if newest else frozenset()
 
 
 def lowered(session: Session) -> frozenset[str]:
-    """Return the acts for which the product would ask a second person and this installation does not."""
+    """Return the actions that need approval by default, but not in this installation."""
     return _BY_ITSELF - acts_for_two(session) if administrators(session, session.info.get("now")) else frozenset()
 
 
 def rules(session: Session, *, limit: int) -> Sequence[SecondPersonRule]:
-    """Return the rule as it was saved, the newest first."""
+    """Return the saved versions of the rule, newest first."""
     return session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc()).limit(limit)).all()
 
 
-def save_rule(session: Session, acts: Collection[str], *, reason: str, actor: Actor, now: dt.datetime) -> bool:
-    """Say for which acts a second person is asked from now on; False when that says nothing new."""
+def save_rule(session: Session, actions: Collection[str], *, reason: str, actor: Actor, now: dt.datetime) -> bool:
+    """Save which actions need two-person approval from now on. Return False if that changes nothing."""
     take_turns(session)
-    wanted = frozenset(acts) & frozenset(FOR_TWO)
+    requested = frozenset(actions) & frozenset(FOR_TWO)
     newest = next(iter(rules(session, limit=1)), None)
-    is_said = newest is None or _of(newest, session) == wanted
-    if is_said and (wanted == acts_for_two(session) or (newest is not None and newest.saved_by == actor.id)):
+    matches_newest = newest is None or _of(newest, session) == requested
+    if matches_newest and (requested == acts_for_two(session) or (newest is not None and newest.saved_by == actor.id)):
         return False
     row = SecondPersonRule(
-        acts=" ".join(act for act in FOR_TWO if act in wanted),
+        acts=" ".join(action for action in FOR_TWO if action in requested),
         known=" ".join(FOR_TWO),
         saved_at=now,
         saved_by=actor.id,
@@ -152,6 +153,7 @@ def save_rule(session: Session, acts: Collection[str], *, reason: str, actor: Ac
 
 
 def _of(rule: SecondPersonRule, session: Session) -> frozenset[str]:
+    """Return a saved rule's actions, plus the default actions that were introduced after it was saved."""
     later = _BY_ITSELF - frozenset(rule.known.split())
     return frozenset(rule.acts.split()) | (later and later & _by_itself(session))
 

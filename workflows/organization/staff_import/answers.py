@@ -1,4 +1,4 @@
-"""Answers to what a list leaves open, kept by the words that they are about: they hold for the next list with these."""
+"""Saves the answers to a staff import's questions by content, so that they also apply to the next upload."""
 
 from __future__ import annotations
 
@@ -16,76 +16,85 @@ from workflows.organization.staff_import.rejected_rows import is_returned
 
 _LINE: Final = "line:"
 _OF_LINE: Final = re.compile(rf"((?:person|duty|remark|return:[\d-]*|spelling:\w+):|{_LINE})(\w+)")
-"""Questions, and answers, that are about a line."""
+"""Matches the question keys and answers that refer to a line of the list."""
 _LASTING: Final = ("office:", "role:", "remark:", WHOLE)
-"""Questions about words, not about what stood in the register when they were answered."""
+"""Questions about the text of the list, whose answers do not depend on the state of the register."""
 
 
 def in_words(choice: Choice, lines: Sequence[StaffLine]) -> Mapping[str, str]:
-    """Return what somebody has answered and left out, with marks of the lines' words in place of their numbers."""
-    marks = [*map(_mark, lines)]
-    said = by_keys(choice, marks)
-    if WHOLE in said:
-        said[_whole(marks)] = said.pop(WHOLE)
-    return said
+    """Return the answers and the unticked lines, with a fingerprint of each line in place of its number."""
+    fingerprints = [*map(_mark, lines)]
+    saved_answers = by_keys(choice, fingerprints)
+    if WHOLE in saved_answers:
+        saved_answers[_whole(fingerprints)] = saved_answers.pop(WHOLE)
+    return saved_answers
 
 
 def by_keys(choice: Choice, keys: Sequence[str]) -> dict[str, str]:
     """Return the answers and the unticked lines, with each line's key in place of its number."""
-    marks = {str(number): key for number, key in enumerate(keys)}
-    said = {_exchange(key, marks): _answer(answer, marks) for key, answer in choice.answers.items()}
-    return said | {f"{_LINE}{marks[str(number)]}": LEAVE for number in choice.left_out if str(number) in marks}
+    key_by_number = {str(number): key for number, key in enumerate(keys)}
+    saved_answers = {
+        _exchange(key, key_by_number): _answer(answer, key_by_number) for key, answer in choice.answers.items()
+    }
+    return saved_answers | {
+        f"{_LINE}{key_by_number[str(number)]}": LEAVE for number in choice.left_out if str(number) in key_by_number
+    }
 
 
-def lasting(said: Mapping[str, str]) -> Mapping[str, str]:
-    """Return what still holds once a list was taken: the rest stands in the register, which may change since."""
-    return {key: answer for key, answer in said.items() if answer == LEAVE or key.startswith(_LASTING)}
+def lasting(saved_answers: Mapping[str, str]) -> Mapping[str, str]:
+    """Return the answers that stay valid after the import. The others are then in the register, which may change."""
+    return {key: answer for key, answer in saved_answers.items() if answer == LEAVE or key.startswith(_LASTING)}
 
 
-def choice_from(said: Mapping[str, str], lines: Sequence[StaffLine]) -> Choice:
-    """Return what was said of earlier lists as far as it is about the words of this one.
+def choice_from(saved_answers: Mapping[str, str], lines: Sequence[StaffLine]) -> Choice:
+    """Return the saved answers from earlier lists that apply to the content of this list.
 
-    Lines that came back and are sent again are to be taken now: that they were left out holds no more.
+    Rejected rows that are uploaded again are meant to be imported, so answers that skipped them are dropped.
     """
-    marks = [*map(_mark, lines)]
-    whole, is_resent = _whole(marks), is_returned(lines)
-    valid = {WHOLE if key == whole else key: one for key, one in said.items() if not (one == LEAVE and is_resent)}
-    return from_keys(valid, marks)
+    fingerprints = [*map(_mark, lines)]
+    whole_list_key, is_resent = _whole(fingerprints), is_returned(lines)
+    valid = {
+        WHOLE if key == whole_list_key else key: answer
+        for key, answer in saved_answers.items()
+        if not (answer == LEAVE and is_resent)
+    }
+    return from_keys(valid, fingerprints)
 
 
-def from_keys(said: Mapping[str, str], keys: Sequence[str]) -> Choice:
+def from_keys(saved_answers: Mapping[str, str], keys: Sequence[str]) -> Choice:
     """Reverse `by_keys` for the lines that have these keys."""
     numbers: dict[str, str] = {}
     for number, key in enumerate(keys):
         numbers.setdefault(key, str(number))
     answers, left_out = {}, set()
-    for key, answer in said.items():
-        if not (about := _exchange(key, numbers)) or not (known := _answer(answer, numbers)):
+    for key, answer in saved_answers.items():
+        if not (question_key := _exchange(key, numbers)) or not (numbered_answer := _answer(answer, numbers)):
             continue
-        if about.startswith(_LINE):
-            left_out.add(int(about.removeprefix(_LINE)))
+        if question_key.startswith(_LINE):
+            left_out.add(int(question_key.removeprefix(_LINE)))
         else:
-            answers[about] = known
+            answers[question_key] = numbered_answer
     return Choice(answers, frozenset(left_out))
 
 
 def _mark(line: StaffLine) -> str:
-    """Return a mark of what a line says of whom: no name is kept with it."""
-    words = "|".join(canonical(part or "") for part in (line.name, line.position, line.unit))
-    return hashlib.sha256(words.encode()).hexdigest()[:20]
+    """Return a hash of a line's name, position and office, so that no name is saved with the answers."""
+    content = "|".join(canonical(part or "") for part in (line.name, line.position, line.unit))
+    return hashlib.sha256(content.encode()).hexdigest()[:20]
 
 
-def _whole(marks: Iterable[str]) -> str:
-    return f"{WHOLE}:{hashlib.sha256(''.join(sorted({*marks})).encode()).hexdigest()[:20]}"
+def _whole(fingerprints: Iterable[str]) -> str:
+    """Return the key that ties the answer about the list's completeness to exactly these lines."""
+    return f"{WHOLE}:{hashlib.sha256(''.join(sorted({*fingerprints})).encode()).hexdigest()[:20]}"
 
 
-def _exchange(text: str, names: Mapping[str, str]) -> str:
-    """Return a question with the other name of its line; empty where there is no such line."""
-    found = _OF_LINE.fullmatch(text)
-    if found is None:
+def _exchange(text: str, replacements: Mapping[str, str]) -> str:
+    """Replace the line reference in a key or answer. Return an empty string if the line has no replacement."""
+    match = _OF_LINE.fullmatch(text)
+    if match is None:
         return text
-    return f"{found[1]}{names[found[2]]}" if found[2] in names else ""
+    return f"{match[1]}{replacements[match[2]]}" if match[2] in replacements else ""
 
 
-def _answer(answer: str, names: Mapping[str, str]) -> str:
-    return _exchange(answer, names) if answer.startswith(_LINE) else answer
+def _answer(answer: str, replacements: Mapping[str, str]) -> str:
+    return _exchange(answer, replacements) if answer.startswith(_LINE) else answer

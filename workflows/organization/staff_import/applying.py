@@ -1,7 +1,7 @@
 """Imports a staff list into the register as it was previewed: offices, people and their positions, all or nothing.
 
-A handful of queries read what the register has about the list's province, however long the list is. The numbers in the
-result add up: each line is a person or a repeated person, and each person is present, yet to come or gone.
+A few queries read the register's data about the list's province, however long the list is. The numbers in the result
+add up: each line is a person or a repetition, and each person is a current, future or former holder.
 """
 
 from __future__ import annotations
@@ -47,38 +47,41 @@ _SPELT: Final = ("name", "email", "title", "valid_to")
 
 @dataclass(frozen=True, slots=True)
 class Sum:
-    """Of the lines that were taken: `lines` is `people` and `again`; people are `present`, `coming` and `over`."""
+    """Totals for the imported lines.
+
+    `lines` is `people` plus the repetitions in `again`. Each person is in `present`, `coming` or `over`.
+    """
 
     lines: int
     people: int
     positions: int
     present: int
-    """Hold a position today."""
+    """The number of people who hold a position today."""
     coming: int
-    """Will hold one."""
+    """The number of people who will hold a position later."""
     over: Sequence[str]
-    """Whose time has ended, by id."""
+    """The ids of the people whose appointments have ended."""
     again: Sequence[tuple[int, str]]
-    """Lines, counted from 0, that name somebody of an earlier one, with the id."""
+    """The zero-based number and the person's id for each line that repeats the person of an earlier line."""
 
 
 def sum_up(session: Session, terms: Sequence[Term], ids: Mapping[int, str], now: dt.datetime) -> Sum:
-    """Return the numbers once everything is written; `ids` are those of the people."""
-    whose = sorted((number, ids[id(term.who)]) for term in terms for number in term.lines)
-    first: dict[str, int] = {}
-    for number, person in whose:
-        first.setdefault(person, number)
-    held = select(Holding.person_id).where(Holding.person_id.in_(first))
-    present = set(session.scalars(held.where(covers(Holding, now))))
-    coming = set(session.scalars(held.where(Holding.valid_from > now))) - present
+    """Return the totals after everything is written. `ids` maps the `id()` of each listed person to their id."""
+    lines_and_people = sorted((number, ids[id(term.who)]) for term in terms for number in term.lines)
+    first_lines: dict[str, int] = {}
+    for number, person in lines_and_people:
+        first_lines.setdefault(person, number)
+    holders = select(Holding.person_id).where(Holding.person_id.in_(first_lines))
+    present = set(session.scalars(holders.where(covers(Holding, now))))
+    coming = set(session.scalars(holders.where(Holding.valid_from > now))) - present
     return Sum(
-        lines=len(whose),
-        people=len(first),
+        lines=len(lines_and_people),
+        people=len(first_lines),
         positions=len({term.position for term in terms}),
         present=len(present),
         coming=len(coming),
-        over=[person for person in first if person not in present and person not in coming],
-        again=[(number, person) for number, person in whose if first[person] != number],
+        over=[person for person in first_lines if person not in present and person not in coming],
+        again=[(number, person) for number, person in lines_and_people if first_lines[person] != number],
     )
 
 
@@ -93,7 +96,7 @@ class ListChanged(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """What somebody has looked at: by which answers, and the mark of what it would do."""
+    """The preview that a user saw: the answers that it used, and the fingerprint of its changes."""
 
     choice: Choice
     mark: str
@@ -101,98 +104,106 @@ class Seen:
 
 @dataclass(frozen=True, slots=True)
 class Taken:
-    """What was done."""
+    """The result of importing a staff list."""
 
     proposal: Proposal
     sum: Sum
     people: Sequence[str]
-    """Ids of everybody of the list who was taken, new or known."""
+    """The ids of all imported people, whether new or already registered."""
     new: int
     changed: int
     offices: int
     ended: int
     readdressed: Sequence[str] = ()
-    """Ids of those whose address for mail is another one now."""
+    """The ids of the people whose email address changed."""
     renamed: Sequence[str] = ()
-    """Ids of those whose name is another one now."""
+    """The ids of the people whose name changed."""
 
 
 def compare(
-    session: Session, read: StaffList, province: str, choice: Choice, *, may: MayStaff, now: dt.datetime
+    session: Session, staff_list: StaffList, province: str, choice: Choice, *, may: MayStaff, now: dt.datetime
 ) -> Proposal:
-    """Return what taking a list would do now."""
-    return propose(read, _register(session, read, province, now), choice, may=may)
+    """Return what importing a list would change now."""
+    return propose(staff_list, _register(session, staff_list, province, now), choice, may=may)
 
 
-def _register(session: Session, read: StaffList, province: str, now: dt.datetime) -> Register:
-    return look_up(session, province, {line.email for line in read.lines if line.email}, now)
+def _register(session: Session, staff_list: StaffList, province: str, now: dt.datetime) -> Register:
+    return look_up(session, province, {line.email for line in staff_list.lines if line.email}, now)
 
 
 def take(
-    session: Session, read: StaffList, province: str, choice: Choice, *,
-    may: MayStaff, reason: str, actor: Actor, now: dt.datetime, seen: Seen | None = None,
-) -> Taken:  # fmt: skip
-    """Take a list into the register, whatever waits for no answer.
+    session: Session,
+    read: StaffList,
+    province: str,
+    choice: Choice,
+    *,
+    may: MayStaff,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    seen: Seen | None = None,
+) -> Taken:
+    """Import a list into the register, except for the lines that still wait for an answer.
 
     Args:
-        session: Where.
-        read: The list.
-        province: Whose it is.
-        choice: What was answered and left out.
-        may: Whether who imports may say who holds a position.
-        reason: Why; it stands at everything that ends or is corrected.
-        actor: Who imports.
-        now: When.
-        seen: What somebody has looked at before, None where nobody has.
+        session: The database session.
+        read: The list to import.
+        province: The province that the list is about.
+        choice: The user's answers and unticked lines.
+        may: Returns whether the actor may appoint people to a position.
+        reason: The reason to record with every end and correction.
+        actor: The person who imports the list.
+        now: The current time.
+        seen: The preview that the user saw, or None if there was none.
 
     Raises:
-        ListChanged: By the same answers it would do something else by now.
+        ListChanged: With the same answers, the import would now differ from the preview.
         QuestionsOpen: The reader has a question about the file.
     """
     require_answered(read.interpretation)
     guard(session, actor, "appoint", "dismiss")
-    session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one list after the other
+    session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one import at a time
     register = _register(session, read, province, now)
-    found = propose(read, register, choice, may=may)
+    proposal = propose(read, register, choice, may=may)
     if seen is not None:
-        shown = found if seen.choice == choice else propose(read, register, seen.choice, may=may)
-        if shown.mark != seen.mark:
+        previewed = proposal if seen.choice == choice else propose(read, register, seen.choice, may=may)
+        if previewed.mark != seen.mark:
             raise ListChanged
-    offices = _make_offices(session, found, province)
-    _ask_for_data(session, found, today=register.today, reason=reason, actor=actor, now=now)
-    ids = _write_people(session, found, province, reason=reason, actor=actor, now=now)
-    ended = _end(session, found, today=register.today, reason=reason, actor=actor, now=now)
-    _appoint(session, found.terms, offices, ids, today=register.today, actor=actor, now=now)
-    new = sum(one.person is None for one in found.people)
-    changed = {id(term.who) for term in found.terms if term.who.person and (term.changes or any(differs(term.who)))}
-    readdressed = [one.person.id for one in found.people if one.person and "email" in differs(one)]
-    renamed = [one.person.id for one in found.people if one.person and "name" in differs(one)]
-    total = sum_up(session, found.terms, ids, now)
-    return Taken(found, total, [*ids.values()], new, len(changed), len(offices), ended, readdressed, renamed)
+    offices = _make_offices(session, proposal, province)
+    _ask_for_data(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
+    ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
+    ended = _end(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
+    _appoint(session, proposal.terms, offices, ids, today=register.today, actor=actor, now=now)
+    new = sum(listed.person is None for listed in proposal.people)
+    changed = {id(term.who) for term in proposal.terms if term.who.person and (term.changes or any(differs(term.who)))}
+    readdressed = [listed.person.id for listed in proposal.people if listed.person and "email" in differs(listed)]
+    renamed = [listed.person.id for listed in proposal.people if listed.person and "name" in differs(listed)]
+    total = sum_up(session, proposal.terms, ids, now)
+    return Taken(proposal, total, [*ids.values()], new, len(changed), len(offices), ended, readdressed, renamed)
 
 
-def _make_offices(session: Session, found: Proposal, province: str) -> Mapping[str, str]:
-    """Make the offices that are new; return their codes by their marks."""
+def _make_offices(session: Session, proposal: Proposal, province: str) -> Mapping[str, str]:
+    """Create the new offices, and return their codes by their placeholders."""
     codes = {}
-    for office in found.offices:
-        usual = None if office.takes_part else False
-        made = add_office(
+    for office in proposal.offices:
+        owes_data = None if office.takes_part else False
+        unit = add_office(
             session,
             province,
             kind=office.kind,
             name_th=office.name,
             sector=None if office.takes_part else "",
-            owes_data=usual,
+            owes_data=owes_data,
         )
-        codes[office.mark] = made.code
+        codes[office.mark] = unit.code
     return codes
 
 
 def _ask_for_data(
-    session: Session, found: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
+    session: Session, proposal: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Treat a stakeholder that gets its first staff like a new office, unless somebody has excused it from data."""
-    codes = {split_group(term.position)[1] for term in found.terms if term.written_from(today)}
+    """Make a stakeholder that gets its first staff owe data like a new office, unless somebody has excused it."""
+    codes = {split_group(term.position)[1] for term in proposal.terms if term.written_from(today)}
     staffed = select(Holding.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
     excused = select(Correction.id).filter_by(unit=Unit.code, what="owes_data", by_list=False).exists()
     offices = select(Unit).where(Unit.code.in_(codes), Unit.kind.in_(OWING), Unit.sector != "", ~Unit.owes_data)
@@ -201,119 +212,156 @@ def _ask_for_data(
 
 
 def _write_people(
-    session: Session, found: Proposal, province: str, *, reason: str, actor: Actor, now: dt.datetime
+    session: Session, proposal: Proposal, province: str, *, reason: str, actor: Actor, now: dt.datetime
 ) -> Mapping[int, str]:
-    """Register who is new and correct whom the list knows better; return the ids of all."""
-    new = [one for one in found.people if one.person is None]
-    made = register_people(
-        session, [(one.name, one.email or None) for one in new], reusing=undone_people(session, province)
+    """Register the new people and correct the existing ones from the list. Return the ids of all of them."""
+    newcomers = [listed for listed in proposal.people if listed.person is None]
+    registered = register_people(
+        session, [(listed.name, listed.email or None) for listed in newcomers], reusing=undone_people(session, province)
     )
-    ids = {id(one): person.id for one, person in zip(new, made, strict=True)}
-    known = [one for one in found.people if one.person is not None]
-    going_on = {id(term.who) for term in found.terms if Change.GOES_ON in term.changes}
-    differing = {one.person.id: one for one in known if one.person and (any(differs(one)) or id(one) in going_on)}
-    for person in session.scalars(select(Person).where(Person.id.in_(differing))).all():
-        one, what = differing[person.id], set(differs(differing[person.id]))
-        correct_person(
-            session, person.id, name=one.name if "name" in what else person.name,
-            email=one.email if "email" in what else person.email, reason=reason, actor=actor, now=now, by_list=True,
-        )  # fmt: skip
-        if person.left_at is not None and id(one) in going_on:
-            correct(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
-    return ids | {id(one): one.person.id for one in known if one.person}
-
-
-def _end(session: Session, found: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime) -> int:
-    """End what the list ends: an earlier last day, a successor, and of those who are gone the ones that were chosen."""
-    gone = [one for one in found.gone if one.id in found.ending]
-    ends = {
-        **found.ended,
-        **{term.gives_up.id: term.written_from(today) or today for term in found.terms if term.gives_up},
-        **{one.id: found.arrivals.get(one.person, now) for one in gone},  # no day in both
-        **{term.known.id: term.end for term in found.terms if term.known and term.end and Change.ENDS in term.changes},
+    ids = {id(listed): person.id for listed, person in zip(newcomers, registered, strict=True)}
+    existing = [listed for listed in proposal.people if listed.person is not None]
+    extended = {id(term.who) for term in proposal.terms if Change.GOES_ON in term.changes}
+    differing = {
+        listed.person.id: listed
+        for listed in existing
+        if listed.person and (any(differs(listed)) or id(listed) in extended)
     }
-    titles = {term.known.id: term.title for term in found.terms if term.known and Change.TITLE in term.changes}
-    for holding in session.scalars(select(Holding).where(Holding.id.in_(ends.keys() | titles.keys()))).all():
-        if holding.id in titles:
-            title = {"title": titles[holding.id]}
-            correct(session, holding, title, reason=reason, actor=actor, now=now, by_list=True)
-        if holding.id in ends:
-            bring_to_end(holding, max(ends[holding.id], holding.valid_from), reason, actor, now=now)
+    for person in session.scalars(select(Person).where(Person.id.in_(differing))).all():
+        listed, changed_fields = differing[person.id], set(differs(differing[person.id]))
+        correct_person(
+            session,
+            person.id,
+            name=listed.name if "name" in changed_fields else person.name,
+            email=listed.email if "email" in changed_fields else person.email,
+            reason=reason,
+            actor=actor,
+            now=now,
+            by_list=True,
+        )
+        if person.left_at is not None and id(listed) in extended:
+            correct(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
+    return ids | {id(listed): listed.person.id for listed in existing if listed.person}
+
+
+def _end(
+    session: Session, proposal: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
+) -> int:
+    """Apply the list's ends and job titles, and return how many replaced or missing holders were ended.
+
+    An appointment ends because of an earlier last day or a successor, or because its holder is missing from the list
+    and the user chose to end it.
+    """
+    missing_terms = [missing for missing in proposal.gone if missing.id in proposal.ending]
+    ends = {
+        **proposal.ended,
+        **{term.gives_up.id: term.written_from(today) or today for term in proposal.terms if term.gives_up},
+        **{missing.id: proposal.arrivals.get(missing.person, now) for missing in missing_terms},  # no overlap
+        **{
+            term.known.id: term.end
+            for term in proposal.terms
+            if term.known and term.end and Change.ENDS in term.changes
+        },
+    }
+    titles = {term.known.id: term.title for term in proposal.terms if term.known and Change.TITLE in term.changes}
+    for appointment in session.scalars(select(Holding).where(Holding.id.in_(ends.keys() | titles.keys()))).all():
+        if appointment.id in titles:
+            title = {"title": titles[appointment.id]}
+            correct(session, appointment, title, reason=reason, actor=actor, now=now, by_list=True)
+        if appointment.id in ends:
+            bring_to_end(appointment, max(ends[appointment.id], appointment.valid_from), reason, actor, now=now)
     session.flush()
-    for person in sorted(found.leaving):
+    for person in sorted(proposal.leaving):
         leave(session, person, at=now, reason=reason, actor=actor, now=now)
-    return len(found.ended) + len(found.ending)
+    return len(proposal.ended) + len(proposal.ending)
 
 
 def _appoint(
-    session: Session, terms: Sequence[Term], offices: Mapping[str, str], ids: Mapping[int, str], *,
-    today: dt.datetime, actor: Actor, now: dt.datetime,
-) -> None:  # fmt: skip
-    """Write who holds what from now on, and what goes on longer than the register knew."""
-    wanted = []
+    session: Session,
+    terms: Sequence[Term],
+    offices: Mapping[str, str],
+    ids: Mapping[int, str],
+    *,
+    today: dt.datetime,
+    actor: Actor,
+    now: dt.datetime,
+) -> None:
+    """Create the new appointments, including those that extend an existing appointment."""
+    appointments = []
     for term in terms:
         role, office = split_group(term.position)
         position = group(role, offices.get(office, office))
         start = term.written_from(today)
         if start is None:
             continue
-        follows = term.follows.id if term.follows else None
-        wanted.append(Appointment(ids[id(term.who)], position, start, term.end, term.title, follows))
-    appoint_all(session, wanted, actor=actor, now=now)
+        predecessor_id = term.follows.id if term.follows else None
+        appointments.append(Appointment(ids[id(term.who)], position, start, term.end, term.title, predecessor_id))
+    appoint_all(session, appointments, actor=actor, now=now)
 
 
 def look_up(session: Session, province: str, emails: Collection[str], now: dt.datetime) -> Register:
-    """Return what the register has of a province, its clusters and the nation, and of people with these addresses."""
+    """Load the register's data for a province, the clusters and the nation, and for people with these emails."""
     session.flush()
-    near = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
+    is_in_scope = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
     units = session.execute(
-        select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(near, ~is_undone_office())
+        select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(
+            is_in_scope, ~is_undone_office()
+        )
     ).all()
-    former: dict[str | None, list[str]] = defaultdict(list)
+    former_names: dict[str | None, list[str]] = defaultdict(list)
     renamed = select(Correction.unit, Correction.before).join(Unit, Unit.code == Correction.unit)
-    for code, before in session.execute(renamed.where(Unit.parent == province, Correction.what == "name_th")):
-        former[code].append(before)
+    for code, former_name in session.execute(renamed.where(Unit.parent == province, Correction.what == "name_th")):
+        former_names[code].append(former_name)
     for unit in units:
         if unit.merged_into:
-            former[unit.merged_into].append(unit.name_th)
+            former_names[unit.merged_into].append(unit.name_th)
     offices = {
         code: KnownOffice(
-            code, UnitKind(kind), name, closed_at is not None, tuple(former.get(code, ())), bool(merged_into)
+            code, UnitKind(kind), name, closed_at is not None, tuple(former_names.get(code, ())), bool(merged_into)
         )
         for code, kind, name, closed_at, merged_into in units
     }
-    positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(near)
-    at_offices = select(Holding.person_id).where(Holding.position.in_(positions), ~is_undone_term())
-    terms = {term.id: term for term in _terms(session, Holding.person_id.in_(at_offices))}  # elsewhere, too
-    people = {person.id: person for person in _people(session, Person.id.in_(at_offices), now)}
-    named = {person.id: person for person in _people(session, Person.email.in_(emails), now)}
-    terms |= {term.id: term for term in _terms(session, Holding.person_id.in_(named.keys() - people.keys()))}
+    positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(is_in_scope)
+    staff_ids = select(Holding.person_id).where(Holding.position.in_(positions), ~is_undone_term())
+    terms = {term.id: term for term in _terms(session, Holding.person_id.in_(staff_ids))}  # at any unit
+    people = {person.id: person for person in _people(session, Person.id.in_(staff_ids), now)}
+    matched_by_email = {person.id: person for person in _people(session, Person.email.in_(emails), now)}
+    terms |= {term.id: term for term in _terms(session, Holding.person_id.in_(matched_by_email.keys() - people.keys()))}
     roles = role_names(session).roles.values()
-    added = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
-    return Register(province, now, offices, people | named, [terms[key] for key in sorted(terms)], added)
+    added_roles = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
+    return Register(
+        province, now, offices, people | matched_by_email, [terms[key] for key in sorted(terms)], added_roles
+    )
 
 
-def _terms(session: Session, which: ColumnElement[bool]) -> Iterator[KnownTerm]:
-    wanted = select(
-        Holding.id, Holding.person_id, Holding.position, Holding.valid_from, Holding.valid_to, Holding.title,
+def _terms(session: Session, condition: ColumnElement[bool]) -> Iterator[KnownTerm]:
+    query = select(
+        Holding.id,
+        Holding.person_id,
+        Holding.position,
+        Holding.valid_from,
+        Holding.valid_to,
+        Holding.title,
         Holding.ended_by,
-    )  # fmt: skip
-    for key, person, position, start, end, title, ended_by in session.execute(wanted.where(which, ~is_undone_term())):
+    )
+    for key, person, position, start, end, title, ended_by in session.execute(
+        query.where(condition, ~is_undone_term())
+    ):
         yield KnownTerm(key, person, position, start, end, title, was_ended=ended_by is not None)
 
 
-def _people(session: Session, which: ColumnElement[bool], now: dt.datetime) -> Iterator[KnownPerson]:
-    said = select(Correction.person_id, Correction.what, Correction.before, Correction.by_list)
-    said = said.join(Person, Person.id == Correction.person_id).where(which, Correction.what.in_(_SPELT))
+def _people(session: Session, condition: ColumnElement[bool], now: dt.datetime) -> Iterator[KnownPerson]:
+    query = select(Correction.person_id, Correction.what, Correction.before, Correction.by_list)
+    query = query.join(Person, Person.id == Correction.person_id).where(condition, Correction.what.in_(_SPELT))
     corrections: dict[str | None, list[tuple[str, str, bool]]] = defaultdict(list)
-    for person, what, before, by_list in session.execute(said.order_by(Correction.id)):
-        corrections[person].append((what, before, by_list))
-    for person, name, email, left in session.execute(
-        select(Person.id, Person.name, Person.email, Person.left_at).where(which)
+    for person, column, before, by_list in session.execute(query.order_by(Correction.id)):
+        corrections[person].append((column, before, by_list))
+    for person, name, email, left_at in session.execute(
+        select(Person.id, Person.name, Person.email, Person.left_at).where(condition)
     ):
-        mine = corrections.get(person, ())
-        former = tuple(before for what, before, _by_list in mine if what == "name")
-        last = {what: by_list for what, _before, by_list in mine}
-        corrected = frozenset(what for what, by_list in last.items() if not by_list)
-        gone = left if left is not None and left <= now else None
-        yield KnownPerson(person, name, email or "", gone, former, corrected)
+        person_corrections = corrections.get(person, ())
+        former = tuple(before for column, before, _by_list in person_corrections if column == "name")
+        last_was_import = {column: by_list for column, _before, by_list in person_corrections}
+        corrected = frozenset(column for column, by_list in last_was_import.items() if not by_list)
+        past_departure = left_at if left_at is not None and left_at <= now else None
+        yield KnownPerson(person, name, email or "", past_departure, former, corrected)

@@ -1,4 +1,4 @@
-"""What a list says beside its columns of somebody who goes: told, and its day proposed as the last one."""
+"""Finds remarks in a staff list that announce a departure, and reads a proposed last day from them."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ _GOES: Final = re.compile(
 )
 _WITH_DAY: Final = re.compile(rf"({_MOVES}|เกษียณ|ลาออก)\D*(\d.*)")
 _ELSEWHERE: Final = frozenset({"ย้าย", "โอน"})
-"""With these stands the first day at the other office."""
+"""After these words, a date is the first day at the new office, not the last day at this one."""
 
 
 def remark_of(line: StaffLine) -> str:
-    """Return what a remark says of somebody who goes or is away; nothing where it speaks of other things."""
+    """Return a line's remark about a departure or leave, or an empty string if it has no such remark."""
     remarks = (text for heading, text in line.cells.items() if _HEADING.search(heading))
     return next((" ".join(text.split()) for text in remarks if _GOES.search(text)), "")
 
 
 def last_day_in(remark: str) -> dt.date | None:
-    """Return the last day that a remark gives plainly, as in `เกษียณ 30 ก.ย. 70`; None where it takes a reader."""
-    found = _WITH_DAY.fullmatch(remark)
-    day = read_date(found[2]) if found else None
-    if found is None or day is None:
+    """Return the last day that a remark states clearly, as in `เกษียณ 30 ก.ย. 70`, or else None."""
+    match = _WITH_DAY.fullmatch(remark)
+    day = read_date(match[2]) if match else None
+    if match is None or day is None:
         return None
-    return day - dt.timedelta(days=1) if found[1] in _ELSEWHERE or day.day == 1 else day
+    return day - dt.timedelta(days=1) if match[1] in _ELSEWHERE or day.day == 1 else day

@@ -1,4 +1,4 @@
-"""Who holds a position that a list speaks of, and is not in it: called gone only where the list is the whole one."""
+"""Finds position holders who are missing from a staff list. They count as gone only if the list is complete."""
 
 from __future__ import annotations
 
@@ -22,87 +22,104 @@ PART: Final = "part"
 
 @dataclass(frozen=True, slots=True)
 class Missing:
-    """Somebody whom the list does not name in a position."""
+    """A current holder whom the list does not name in their position."""
 
     term: KnownTerm
     has_moved: bool
-    """The list names them at another office."""
+    """Whether the list names the person at another office."""
     is_alone: bool
-    """Most of those who hold the position are in the list."""
+    """Whether at least half of the position's holders are in the list."""
 
 
 def find_missing(
-    lines: Sequence[StaffLine], places: Places, people: People, terms: Terms, register: Register, *,
+    lines: Sequence[StaffLine],
+    places: Places,
+    people: People,
+    terms: Terms,
+    register: Register,
+    *,
     barred: Collection[str],
-) -> Sequence[Missing]:  # fmt: skip
-    """Return who holds a position that the list speaks of, and is not in it; or was in an office and is in another now.
+) -> Sequence[Missing]:
+    """Return the holders who are missing from a position that the list covers, or are listed at another office.
 
-    Of lines that wait for an answer nobody knows yet whom they are about. Those whose time ends by the list, the
-    positions that who imports may not fill (`barred`), and whoever has not begun yet are left out: a list of those who
-    are there says nothing of who is to come.
+    People who may be on a line with an open question are excluded. So are appointments that the list itself ends, and
+    positions that the importer may not fill (`barred`). Future appointments are excluded too, because a list of current
+    staff says nothing about them.
     """
-    listed = {(one.person.id, places.of_line[number]) for one in people.found if one.person for number in one.lines}
-    here = {person for person, _position in listed}
-    maybe = {
-        option.removeprefix("person:") for asked in people.questions if not asked.answer for option in asked.options
+    listed = {
+        (listed_person.person.id, places.of_line[number])
+        for listed_person in people.found
+        if listed_person.person
+        for number in listed_person.lines
+    }
+    listed_ids = {person for person, _position in listed}
+    possible_matches = {
+        option.removeprefix("person:")
+        for question in people.questions
+        if not question.answer
+        for option in question.options
     }
     unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in places.of_line}
-    spoken_of = set(places.of_line.values()) - {one.words for one in terms.questions if one.asked is Asked.HOLDER}
-    there = [term for term in register.terms if term.start <= register.now and term.goes_on(register.now)]
-    holders = Counter(position for _person, position in {(term.person, term.position) for term in there})
-    named = Counter(position for _person, position in listed & {(term.person, term.position) for term in there})
-    found = []
-    for term in there:
+    covered_positions = set(places.of_line.values()) - {
+        question.words for question in terms.questions if question.asked is Asked.HOLDER
+    }
+    current_terms = [term for term in register.terms if term.start <= register.now and term.goes_on(register.now)]
+    holder_counts = Counter(position for _person, position in {(term.person, term.position) for term in current_terms})
+    listed_counts = Counter(
+        position for _person, position in listed & {(term.person, term.position) for term in current_terms}
+    )
+    missing = []
+    for term in current_terms:
         person = register.people.get(term.person)
         office = register.offices.get(split_group(term.position)[1])
         if person is None or office is None or (person.id, term.position) in listed:
             continue
-        if person.id in maybe or person.key in unplaced or term.position in barred:
+        if person.id in possible_matches or person.key in unplaced or term.position in barred:
             continue
         if term.id in terms.ended or term.id in terms.settled:
             continue
-        moved = person.id in here and office.kind in IN_PROVINCES
-        if moved or term.position in spoken_of:
-            found.append(Missing(term, moved, 2 * named[term.position] >= holders[term.position]))
-    return found
+        moved = person.id in listed_ids and office.kind in IN_PROVINCES
+        if moved or term.position in covered_positions:
+            missing.append(Missing(term, moved, 2 * listed_counts[term.position] >= holder_counts[term.position]))
+    return missing
 
 
 def find_leaving(
     gone: Sequence[KnownTerm], people: People, register: Register, answers: Mapping[str, str]
 ) -> frozenset[str]:
-    """Return who would leave the service: of a list of the whole staff, who is not in it and holds nothing else.
+    """Return who would leave the service: people missing from a complete list who hold no other position.
 
-    It is the whole staff where somebody has said so, or where most people of the province are in it.
+    A list is complete if the user says so, or if it names at least half of the province's staff.
     """
-    listed = {one.person.id for one in people.found if one.person}
+    listed = {listed_person.person.id for listed_person in people.found if listed_person.person}
     offices = {office.code for office in register.offices.values() if office.code.startswith(register.province)}
-    going_on = [term for term in register.terms if term.goes_on(register.now)]
-    staff = {term.person for term in going_on if split_group(term.position)[1] in offices}
+    unexpired = [term for term in register.terms if term.goes_on(register.now)]
+    staff = {term.person for term in unexpired if split_group(term.position)[1] in offices}
     if answers.get(WHOLE) != WHOLE and 2 * len(staff & listed) < len(staff):
         return frozenset()
-    ids = {one.id for one in gone}
-    staying = listed | {term.person for term in going_on if term.id not in ids}
-    return frozenset(one.person for one in gone) - staying
+    gone_ids = {term.id for term in gone}
+    staying = listed | {term.person for term in unexpired if term.id not in gone_ids}
+    return frozenset(term.person for term in gone) - staying
 
 
 def settle_missing(
     missing: Sequence[Missing], answers: Mapping[str, str], *, is_part: bool
 ) -> tuple[Sequence[KnownTerm], Question | None]:
-    """Return who is called gone, and the question whether the list is the whole one.
+    """Return the appointments whose holders count as gone, and the question whether the list is complete.
 
-    A list that names few of those who are there says nothing of the others: that is asked before anybody is called
-    gone. `is_part` tells that it is known to be a part.
+    A list that names only a few of the current holders says nothing about the others, so the user is asked before
+    anybody counts as gone. `is_part` means that the list is known to be partial.
     """
-    moved = [one.term for one in missing if one.has_moved]
-    others = [one for one in missing if not one.has_moved]
+    moved = [holder.term for holder in missing if holder.has_moved]
+    others = [holder for holder in missing if not holder.has_moved]
     if is_part or not others:
         return moved, None
     answer = answers.get(WHOLE, "")
-    if answer not in {WHOLE, PART} and all(one.is_alone for one in others):
-        return [one.term for one in missing], None
-    held_by = list(dict.fromkeys(one.term.person for one in others))
-    asked = Question(WHOLE, Asked.WHOLE, "", (), [WHOLE, PART], answer, held_by)
+    if answer not in {WHOLE, PART} and all(holder.is_alone for holder in others):
+        return [holder.term for holder in missing], None
+    held_by = list(dict.fromkeys(holder.term.person for holder in others))
+    question = Question(WHOLE, Asked.WHOLE, "", (), [WHOLE, PART], answer, held_by)
     if answer == WHOLE:
-        return [one.term for one in missing], asked
-    sure = [one.term for one in missing if one.has_moved or (one.is_alone and answer != PART)]
-    return sure, asked
+        return [holder.term for holder in missing], question
+    certainly_gone = [holder.term for holder in missing if holder.has_moved or (holder.is_alone and answer != PART)]
+    return certainly_gone, question

@@ -1,4 +1,4 @@
-"""Names of persons as they are compared: titles, blanks and marks do not make another person."""
+"""Normalises people's names for comparison, ignoring titles, spaces and diacritics."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.imports.readers.values.name_titles import split_title
 
 @dataclass(frozen=True, slots=True)
 class NameKey:
-    """A name without its title, in one way to write it."""
+    """A normalised given name and family name, without the title."""
 
     given: str
     family: str
@@ -20,6 +20,6 @@ class NameKey:
 
 @lru_cache(maxsize=50_000)
 def name_key(name: str) -> NameKey:
-    """Return what two ways to write a name have in common."""
-    given, _blank, family = fold(split_title(canonical(name))[1]).partition(" ")
-    return NameKey(given, family.replace(" ", ""))
+    """Return the key under which different spellings of one name are equal."""
+    given_name, _space, family_name = fold(split_title(canonical(name))[1]).partition(" ")
+    return NameKey(given_name, family_name.replace(" ", ""))

@@ -1,4 +1,4 @@
-"""Who the people of a list are: the same person is found again, two of one name stay two, doubt is asked about."""
+"""Matches the people in a staff list to the register. Namesakes stay separate, and unclear cases are asked."""
 
 from __future__ import annotations
 
@@ -19,30 +19,30 @@ from workflows.organization.staff_import.spellings import ask_spelling, keeps_re
 OTHER: Final = "other"
 _MAN: Final = "นาย"
 _CLOSE: Final = frozenset({_MAN, "นาง", "นางสาว"})
-"""Titles that are written without a blank behind them."""
+"""Titles that are written without a space before the name."""
 
 
 @dataclass(slots=True)
 class Someone:
-    """A person of the list: several lines may be about one."""
+    """A person in a staff list, who may appear on several lines."""
 
     lines: list[int]
     key: NameKey
     offices: set[str]
     name: str = ""
-    """With title, as it will be written."""
+    """The name with its title, as it will be stored."""
     email: str = ""
     person: KnownPerson | None = None
-    """Whom the register has; None: somebody new."""
+    """The matching person in the register, or None for a new person."""
     is_said: bool = False
-    """Somebody has said who it is, of those who may be it."""
+    """Whether the user chose the match from the possible ones."""
     keeps: set[str] = field(default_factory=set)
-    """What stays as the register has it, although the list says otherwise: name, email."""
+    """The fields (name, email) that keep the register's value although the list differs."""
 
 
 @dataclass(slots=True)
 class People:
-    """Who the lines are about."""
+    """The people in a list, with rejected lines (`wrong`), notes and questions."""
 
     found: list[Someone] = field(default_factory=list)
     wrong: dict[int, Why] = field(default_factory=dict)
@@ -51,182 +51,211 @@ class People:
 
 
 def find_people(
-    lines: Sequence[StaffLine], positions: Mapping[int, str], register: Register, answers: Mapping[str, str], *,
+    lines: Sequence[StaffLine],
+    positions: Mapping[int, str],
+    register: Register,
+    answers: Mapping[str, str],
+    *,
     slips: Mapping[int, int],
-) -> People:  # fmt: skip
-    """Return who the lines with a position are about; `slips` name somebody of an earlier line with a slip."""
+) -> People:
+    """Match the lines that have a position to people.
+
+    `typos` maps each line with a misspelt name to the earlier line about the same person.
+    """
     people = People(found=_together(lines, positions, slips))
     claimed: set[str] = set()
-    for sure in (_by_email, _by_office):
-        for one in people.found:
-            if one.person is None and (same := sure(one, register, claimed)) is not None:
-                one.person = same
-                claimed.add(same.id)
-    there = _there(register, claimed)
-    for one in people.found:
-        if one.person is None:
-            may_be = {person.id: person for person in _may_be(one, lines, register, there, claimed)}
-            _doubt(one, people, may_be, answers)
+    for find_match in (_by_email, _by_office):
+        for listed in people.found:
+            if listed.person is None and (match := find_match(listed, register, claimed)) is not None:
+                listed.person = match
+                claimed.add(match.id)
+    unlisted_staff = _there(register, claimed)
+    for listed in people.found:
+        if listed.person is None:
+            candidates = {person.id: person for person in _may_be(listed, lines, register, unlisted_staff, claimed)}
+            _doubt(listed, people, candidates, answers)
     people.found = _one_each(people.found)
-    for one in people.found:
-        _compare_spelling(one, people, answers)
+    for listed in people.found:
+        _compare_spelling(listed, people, answers)
     _tell_shared(people, register)
     return people
 
 
-def _together(lines: Sequence[StaffLine], positions: Mapping[int, str], slips: Mapping[int, int]) -> list[Someone]:
-    """Bring lines together that are about one person: by name and address, else by name and office."""
-    found: list[Someone] = []
-    known: dict[tuple[str, NameKey], Someone] = {}
-    by_email = sorted(positions, key=lambda number: (not lines[number].email, number))
-    for number in by_email:
-        line, key = lines[number], name_key(lines[slips.get(number, number)].name)
+def _together(lines: Sequence[StaffLine], positions: Mapping[int, str], typos: Mapping[int, int]) -> list[Someone]:
+    """Group the lines that are about one person: by name and email address, or else by name and office."""
+    listed_people: list[Someone] = []
+    by_identity: dict[tuple[str, NameKey], Someone] = {}
+    emails_first = sorted(positions, key=lambda number: (not lines[number].email, number))
+    for number in emails_first:
+        line, key = lines[number], name_key(lines[typos.get(number, number)].name)
         office, email = split_group(positions[number])[1], line.email or ""
-        one = known.get((email, key)) if email else None
-        if one is None and (there := known.get((office, key))) is not None and (not email or not there.email):
-            one = there
-        if one is None:
-            one = Someone([], key, set())
-            found.append(one)
-        one.lines.append(number)
-        one.offices.add(office)
-        one.email = one.email or email
-        if number not in slips:
-            one.name = max(one.name, written_name(line), key=len)
-        known.setdefault((office, key), one)
+        listed = by_identity.get((email, key)) if email else None
+        if (
+            listed is None
+            and (namesake := by_identity.get((office, key))) is not None
+            and (not email or not namesake.email)
+        ):
+            listed = namesake
+        if listed is None:
+            listed = Someone([], key, set())
+            listed_people.append(listed)
+        listed.lines.append(number)
+        listed.offices.add(office)
+        listed.email = listed.email or email
+        if number not in typos:
+            listed.name = max(listed.name, written_name(line), key=len)
+        by_identity.setdefault((office, key), listed)
         if email:
-            known[email, key] = one
-    for one in found:
-        one.lines.sort()
-    return sorted(found, key=lambda one: one.lines[0])
+            by_identity[email, key] = listed
+    for listed in listed_people:
+        listed.lines.sort()
+    return sorted(listed_people, key=lambda listed: listed.lines[0])
 
 
 def written_name(line: StaffLine) -> str:
-    """Return a name with its title as letters have it: นายก้องภพ ระบบดี, ว่าที่ร้อยตรี คำรณ แก้วใส."""
+    """Return a name with its title as official letters write it: นายก้องภพ ระบบดี, ว่าที่ร้อยตรี คำรณ แก้วใส."""
     if not line.title:
         return line.name
     return f"{line.title}{'' if line.title in _CLOSE or line.title.endswith('.') else ' '}{line.name}"
 
 
-def _by_email(one: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
-    same = (register.people[person] for person in register.by_email.get(one.email, ()))
-    return next((person for person in same if one.key in person.keys and person.id not in claimed), None)
+def _by_email(listed: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
+    candidates = (register.people[person] for person in register.by_email.get(listed.email, ()))
+    return next((person for person in candidates if listed.key in person.keys and person.id not in claimed), None)
 
 
-def _by_office(one: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
-    """Return who has the same name at one of the offices, before those who had it there and have left.
+def _by_office(listed: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
+    """Return the person with the same name at one of the offices, preferring people who have not left.
 
-    Several lines without an address may be about one person.
+    Several lines without an email address may match the same person.
     """
-    same = (register.people[key] for key in register.by_name.get(one.key, ()))
-    for person in sorted(same, key=lambda person: person.left is not None):
+    candidates = (register.people[key] for key in register.by_name.get(listed.key, ()))
+    for person in sorted(candidates, key=lambda person: person.left is not None):
         key = person.id
         offices = {split_group(term.position)[1] for term in register.of_person.get(key, ())}
-        is_free = key not in claimed or one.email in {"", person.email.casefold()}
-        if is_free and not offices.isdisjoint(one.offices):
+        is_free = key not in claimed or listed.email in {"", person.email.casefold()}
+        if is_free and not offices.isdisjoint(listed.offices):
             return person
     return None
 
 
 def _there(register: Register, claimed: Collection[str]) -> Mapping[tuple[str, str], Sequence[KnownPerson]]:
-    """Return who is at an office today or later and not in the list, by office and given name."""
-    found: dict[tuple[str, str], list[KnownPerson]] = defaultdict(list)
+    """Return the current and future staff whom no line has matched, by office and given name."""
+    staff: dict[tuple[str, str], list[KnownPerson]] = defaultdict(list)
     for term in register.terms:
         person = register.people.get(term.person)
         if person is None or person.id in claimed or person.left is not None:
             continue
         if term.end is None or term.end > register.now:
-            found[split_group(term.position)[1], person.key.given].append(person)
-    return found
+            staff[split_group(term.position)[1], person.key.given].append(person)
+    return staff
 
 
 def _may_be(
-    one: Someone, lines: Sequence[StaffLine], register: Register,
-    there: Mapping[tuple[str, str], Sequence[KnownPerson]], claimed: Collection[str],
-) -> Iterator[KnownPerson]:  # fmt: skip
-    """Yield who somebody may be: has the same address, has moved, come back to another office, or has married."""
-    at_address = (person for person in register.by_email.get(one.email, ()) if register.people[person].left is None)
-    for person in (*at_address, *register.by_name.get(one.key, ())):
+    listed: Someone,
+    lines: Sequence[StaffLine],
+    register: Register,
+    unlisted_staff: Mapping[tuple[str, str], Sequence[KnownPerson]],
+    claimed: Collection[str],
+) -> Iterator[KnownPerson]:
+    """Yield the registered people who could be a listed person.
+
+    They have the same email address, or the same name at another office. Women at the same office with the same given
+    name also count, because they may have changed their family name on marriage.
+    """
+    same_email = (person for person in register.by_email.get(listed.email, ()) if register.people[person].left is None)
+    for person in (*same_email, *register.by_name.get(listed.key, ())):
         if person not in claimed:
             yield register.people[person]
-    if all(lines[number].title != _MAN for number in one.lines):
-        for office in sorted(one.offices):
-            yield from (who for who in there.get((office, one.key.given), ()) if not who.name.startswith(_MAN))
+    if all(lines[number].title != _MAN for number in listed.lines):
+        for office in sorted(listed.offices):
+            yield from (
+                colleague
+                for colleague in unlisted_staff.get((office, listed.key.given), ())
+                if not colleague.name.startswith(_MAN)
+            )
 
 
-def _doubt(one: Someone, people: People, may_be: Mapping[str, KnownPerson], answers: Mapping[str, str]) -> None:
-    """Ask whether somebody is one of these."""
-    if not may_be:
+def _doubt(listed: Someone, people: People, candidates: Mapping[str, KnownPerson], answers: Mapping[str, str]) -> None:
+    """Ask whether a listed person is one of the candidates, and apply the answer."""
+    if not candidates:
         return
-    key = f"person:{one.lines[0]}"
-    options = [*(f"person:{person}" for person in may_be), OTHER, LEAVE]
+    key = f"person:{listed.lines[0]}"
+    options = [*(f"person:{person}" for person in candidates), OTHER, LEAVE]
     answer = answers.get(key, "")
-    people.questions.append(Question(key, Asked.PERSON, one.name, tuple(one.lines), options, answer))
+    people.questions.append(Question(key, Asked.PERSON, listed.name, tuple(listed.lines), options, answer))
     if answer == OTHER:
-        one.person = None
+        listed.person = None
     elif answer in options and answer != LEAVE:
-        one.person, one.is_said = may_be[answer.removeprefix("person:")], True
+        listed.person, listed.is_said = candidates[answer.removeprefix("person:")], True
     else:
-        why = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
-        people.wrong.update(dict.fromkeys(one.lines, Why(why, "name", one.name)))
+        reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
+        people.wrong.update(dict.fromkeys(listed.lines, Why(reason, "name", listed.name)))
 
 
-def _compare_spelling(one: Someone, people: People, answers: Mapping[str, str]) -> None:
-    """Let somebody choose between the register and the list: of names always, else of what was corrected."""
-    if one.person is None or not people.wrong.keys().isdisjoint(one.lines):
+def _compare_spelling(listed: Someone, people: People, answers: Mapping[str, str]) -> None:
+    """Ask whether the register or the list is right: always for a name, and for a manually corrected email."""
+    if listed.person is None or not people.wrong.keys().isdisjoint(listed.lines):
         return
-    for what, both in {"name": (one.person.name, one.name), "email": (one.person.email, one.email)}.items():
-        if what in differs(one) and (what == "name" or what in one.person.corrected):
-            asked = ask_spelling(one.person, what, tuple(one.lines), both, answers)
-            people.questions.append(asked)
-            if keeps_register(asked):
-                one.keeps.add(what)
+    for field_name, spellings in {
+        "name": (listed.person.name, listed.name),
+        "email": (listed.person.email, listed.email),
+    }.items():
+        if field_name in differs(listed) and (field_name == "name" or field_name in listed.person.corrected):
+            question = ask_spelling(listed.person, field_name, tuple(listed.lines), spellings, answers)
+            people.questions.append(question)
+            if keeps_register(question):
+                listed.keeps.add(field_name)
 
 
-def _one_each(found: Sequence[Someone]) -> list[Someone]:
-    """Bring those together whom somebody has called the same person of the register."""
-    first: dict[str, Someone] = {}
-    for one in found:
-        same = first.setdefault(one.person.id, one) if one.person else one
-        if same is not one:
-            same.lines.extend(one.lines)
-            same.offices |= one.offices
-            same.email = same.email or one.email
-    return [one for one in found if one.person is None or first[one.person.id] is one]
+def _one_each(listed_people: Sequence[Someone]) -> list[Someone]:
+    """Merge the listed people who were matched to the same person in the register."""
+    first_by_id: dict[str, Someone] = {}
+    for listed in listed_people:
+        target = first_by_id.setdefault(listed.person.id, listed) if listed.person else listed
+        if target is not listed:
+            target.lines.extend(listed.lines)
+            target.offices |= listed.offices
+            target.email = target.email or listed.email
+    return [listed for listed in listed_people if listed.person is None or first_by_id[listed.person.id] is listed]
 
 
 def _tell_shared(people: People, register: Register) -> None:
-    """Tell of people who share an address, with another one of the list or of the register: mail there reaches both."""
-    first: dict[str, Someone] = {}
-    listed = {one.person.id for one in people.found if one.person and one.email}
-    for one in people.found:
-        other = first.setdefault(one.email, one) if one.email else one
-        if other is not one:
-            why = Why(Reason.SHARED_EMAIL, "email", one.email, other.lines[0])
-            people.notes.update(dict.fromkeys(one.lines, why))
-        elif one.person is None or "email" in differs(one):
-            at_it = (register.people[person] for person in register.by_email.get(one.email, ()) if person not in listed)
-            if known := next((person for person in at_it if person.left is None), None):
-                why = Why(Reason.KNOWN_EMAIL, "email", known.name)
-                people.notes.update(dict.fromkeys(one.lines, why))
+    """Add a note for people who share an email address with somebody else in the list or the register."""
+    first_by_email: dict[str, Someone] = {}
+    listed_ids = {listed.person.id for listed in people.found if listed.person and listed.email}
+    for listed in people.found:
+        other = first_by_email.setdefault(listed.email, listed) if listed.email else listed
+        if other is not listed:
+            note = Why(Reason.SHARED_EMAIL, "email", listed.email, other.lines[0])
+            people.notes.update(dict.fromkeys(listed.lines, note))
+        elif listed.person is None or "email" in differs(listed):
+            same_email = (
+                register.people[person]
+                for person in register.by_email.get(listed.email, ())
+                if person not in listed_ids
+            )
+            if owner := next((person for person in same_email if person.left is None), None):
+                note = Why(Reason.KNOWN_EMAIL, "email", owner.name)
+                people.notes.update(dict.fromkeys(listed.lines, note))
 
 
-def differs(one: Someone) -> Iterable[str]:
-    """Return what the list says otherwise about somebody whom the register has: `name`, `email`."""
-    if one.person is None:
+def differs(listed: Someone) -> Iterable[str]:
+    """Yield the fields (`name`, `email`) in which the list differs from the register for a person."""
+    if listed.person is None:
         return
     if (
-        "name" not in one.keeps
-        and fold(one.name).replace(" ", "") != fold(one.person.name).replace(" ", "")
-        and _says_more(one)
+        "name" not in listed.keeps
+        and fold(listed.name).replace(" ", "") != fold(listed.person.name).replace(" ", "")
+        and _says_more(listed)
     ):
         yield "name"
-    if "email" not in one.keeps and one.email and one.email != one.person.email.casefold():
+    if "email" not in listed.keeps and listed.email and listed.email != listed.person.email.casefold():
         yield "email"
 
 
-def _says_more(one: Someone) -> bool:
-    """Tell whether the list's name is another one, not the same without its title."""
-    assert one.person is not None
-    plain = fold(one.name).replace(" ", "")
-    return one.key != one.person.key or plain != f"{one.key.given}{one.key.family}"
+def _says_more(listed: Someone) -> bool:
+    """Return whether the list has a different name, rather than the same name without its title."""
+    assert listed.person is not None
+    compact_name = fold(listed.name).replace(" ", "")
+    return listed.key != listed.person.key or compact_name != f"{listed.key.given}{listed.key.family}"

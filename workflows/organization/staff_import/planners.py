@@ -49,7 +49,7 @@ _PATTERNS: Final = (
     (Job.PLANNER, re.compile(rf"(?:{_DESK}).*(?:{_PLANNING})|นักวิเคราะห์ฯ?$|{_HEAD}")),
     (Job.OFFICER, re.compile("นัก(?:วิชาการ|วิเคราะห์|ส่งเสริม|พัฒนา|บริหาร|ผังเมือง)|(?:หัวหน้า|ผู้อำนวยการ)(?:กลุ่ม|ฝ่าย|กอง|ส่วน)")),
     (Job.CLERK, re.compile("นักจัดการ|.*(?:ธุรการ|ข้อมูล|สถิติ|คอมพิวเตอร์|โครงการ)|เจ้าหน้าที่$")),
-)  # fmt: skip
+)
 _SECTIONS: Final = ("กลุ่มงาน", "การเงิน", "การพยาบาล")
 """Parts of an office whose names begin like the name of an office."""
 
@@ -60,8 +60,10 @@ def job_of(title: str, province: str) -> Job:
     text = full_title(title).lstrip("-–•*= ")  # bullets, and the dash that fills an empty cell
     if not text:
         return Job.UNSTATED
-    led = office_in(title, province)
-    if (led and not led.startswith(_SECTIONS)) or any(title == role.name_th for role in ROLES.values()):
+    headed_office = office_in(title, province)
+    if (headed_office and not headed_office.startswith(_SECTIONS)) or any(
+        title == role.name_th for role in ROLES.values()
+    ):
         return Job.PLANNER
     return next((job for job, pattern in _PATTERNS if pattern.match(text)), Job.OTHER)
 
@@ -87,24 +89,38 @@ class PlannerFinder:
     answers: Mapping[str, str]
 
     def find(self, usable: Collection[int], ending: Collection[int]) -> Planners:
-        """Decide on the `usable` lines; `ending` are the holdings that the importer has chosen to end."""
-        found = Planners()
-        person_of = {number: one.person.id for one in self.people.found if one.person for number in one.lines}
-        first_line = {number: one.lines[0] for one in self.people.found for number in one.lines}
+        """Decide who on the `usable` lines gets the role.
+
+        `ending` are the appointments that the importer chose to end.
+        """
+        planners = Planners()
+        person_of = {
+            number: listed_person.person.id
+            for listed_person in self.people.found
+            if listed_person.person
+            for number in listed_person.lines
+        }
+        first_line = {
+            number: listed_person.lines[0] for listed_person in self.people.found for number in listed_person.lines
+        }
         for position, numbers in self._by_position(first_line).items():
-            held = [term for term in self.register.of_position.get(position, ()) if term.goes_on(self.register.now)]
-            holders = {term.person for term in held}
+            unexpired_terms = [
+                term for term in self.register.of_position.get(position, ()) if term.goes_on(self.register.now)
+            ]
+            holders = {term.person for term in unexpired_terms}
             chosen = {number for number in numbers if person_of.get(number) in holders}
-            chosen.update(self._chosen(position, numbers, held))
-            persons = {first_line[number] for number in chosen}
-            own = [number for number in numbers if number in usable]
-            rest = [number for number in own if first_line[number] not in persons]
-            found.skipped.update(dict.fromkeys(rest, position))
-            listed = {person_of.get(number) for number in own}
-            stays = any(term.id not in ending and term.person not in listed for term in held)
-            if not stays and not any(self._serves(number) for number in own if number not in found.skipped):
-                self._ask(position, rest, found)
-        return found
+            chosen.update(self._chosen(position, numbers, unexpired_terms))
+            chosen_people = {first_line[number] for number in chosen}
+            usable_lines = [number for number in numbers if number in usable]
+            skipped_lines = [number for number in usable_lines if first_line[number] not in chosen_people]
+            planners.skipped.update(dict.fromkeys(skipped_lines, position))
+            listed = {person_of.get(number) for number in usable_lines}
+            keeps_holder = any(term.id not in ending and term.person not in listed for term in unexpired_terms)
+            if not keeps_holder and not any(
+                self._serves(number) for number in usable_lines if number not in planners.skipped
+            ):
+                self._ask(position, skipped_lines, planners)
+        return planners
 
     def _by_position(self, numbers: Collection[int]) -> Mapping[str, Sequence[int]]:
         """Group the lines whose role follows from their office alone."""
@@ -116,36 +132,36 @@ class PlannerFinder:
                 grouped[position].append(number)
         return grouped
 
-    def _chosen(self, position: str, numbers: Sequence[int], held: Sequence[KnownTerm]) -> Iterator[int]:
+    def _chosen(self, position: str, numbers: Sequence[int], unexpired_terms: Sequence[KnownTerm]) -> Iterator[int]:
         """Yield the lines that get the role. Unticked lines still count here, so unticking one promotes nobody."""
         province = self.register.province
         jobs = {number: job_of(self.lines[number].position or "", province) for number in numbers}
-        present = {job for number, job in jobs.items() if self._serves(number)}
-        present.update(job_of(term.title, province) for term in held)
-        wanted = {Job.PLANNER}
+        present_jobs = {job for number, job in jobs.items() if self._serves(number)}
+        present_jobs.update(job_of(term.title, province) for term in unexpired_terms)
+        eligible_jobs = {Job.PLANNER}
         if split_group(position)[0] in _PLANNING_GROUPS:
-            wanted |= {Job.OFFICER, Job.CLERK, Job.UNSTATED}
-        elif Job.PLANNER not in present:
-            wanted.add(Job.OFFICER)
+            eligible_jobs |= {Job.OFFICER, Job.CLERK, Job.UNSTATED}
+        elif Job.PLANNER not in present_jobs:
+            eligible_jobs.add(Job.OFFICER)
         if len(numbers) == 1:  # a list of contacts: one name for each office
-            wanted.add(Job.UNSTATED)
+            eligible_jobs.add(Job.UNSTATED)
         for number, job in jobs.items():
-            if grant(number).items() <= self.answers.items() or self.places.plans.get(number, job in wanted):
+            if grant(number).items() <= self.answers.items() or self.places.plans.get(number, job in eligible_jobs):
                 yield number
 
     def _serves(self, number: int) -> bool:
         end = self.lines[number].end
         return end is None or end >= day_of(self.register.now)
 
-    def _ask(self, position: str, skipped: Sequence[int], found: Planners) -> None:
-        """Ask who plans for an office that would have nobody; its lines wait for the answer."""
+    def _ask(self, position: str, skipped: Sequence[int], planners: Planners) -> None:
+        """Ask who plans for an office that would have no planner. The office's lines wait for the answer."""
         numbers = [number for number in skipped if self._serves(number) and number not in self.places.plans]
         if not numbers:
             return
         key, options = f"planner:{position}", [*(f"line:{number}" for number in numbers), NOBODY]
         answer = self.answers[key] if self.answers.get(key) in options else ""
-        found.questions.append(Question(key, Asked.PLANNER, position, numbers, options, answer))
+        planners.questions.append(Question(key, Asked.PLANNER, position, numbers, options, answer))
         if not answer:
-            found.wrong.update(dict.fromkeys(numbers, Why(Reason.OPEN, "position", position)))
+            planners.wrong.update(dict.fromkeys(numbers, Why(Reason.OPEN, "position", position)))
         elif answer != NOBODY:
-            del found.skipped[numbers[options.index(answer)]]
+            del planners.skipped[numbers[options.index(answer)]]

@@ -1,4 +1,4 @@
-"""Somebody in a position, as lines of a list say together, beside what the register has of it."""
+"""The appointments that a staff list proposes, each compared with the register."""
 
 from __future__ import annotations
 
@@ -13,38 +13,38 @@ from workflows.organization.staff_import.register_snapshot import KnownTerm
 
 
 class Change(StrEnum):
-    """What the list says otherwise than the register."""
+    """How a proposed appointment differs from the register."""
 
-    NEW = "new"  # holds a position that the register does not know of
-    ENDS = "ends"  # up to an earlier day
-    GOES_ON = "goes_on"  # up to a later day, or for good
-    TITLE = "title"  # the job is called otherwise
+    NEW = "new"  # The appointment is not in the register.
+    ENDS = "ends"  # It ends earlier.
+    GOES_ON = "goes_on"  # It ends later, or has no end.
+    TITLE = "title"  # The job title differs.
 
 
 @dataclass(slots=True, eq=False)
 class Term:
-    """Somebody in a position, as lines of the list say together."""
+    """A person's appointment to a position, combined from one or more lines of the list."""
 
     who: Someone
     position: str
     lines: list[int]
     start: dt.datetime | None
-    """None: from now on."""
+    """The start, or None to start today."""
     end: dt.datetime | None
     title: str
     known: KnownTerm | None = None
-    """What the register has of it."""
+    """The matching appointment in the register."""
     follows: KnownTerm | None = None
-    """Whom this one succeeds: what is left undone goes over."""
+    """The predecessor's appointment, whose open tasks pass to this one."""
     gives_up: KnownTerm | None = None
-    """What the same person holds there up to this one, by another job."""
+    """The same person's previous appointment, which ends when this one starts."""
     changes: tuple[Change, ...] = ()
 
     def written_from(self, today: dt.datetime) -> dt.datetime | None:
-        """Return from when on a holding is to be written; None where the register has it already.
+        """Return the start of the appointment to create, or None if the register already has it.
 
         Args:
-            today: The moment at which the day has begun.
+            today: The start of the current day.
         """
         if Change.GOES_ON in self.changes and self.known and self.known.end:
             return max(self.known.end, today) if self.known.was_ended else self.known.end
@@ -53,12 +53,12 @@ class Term:
 
 @dataclass(slots=True)
 class Terms:
-    """What the list says of positions."""
+    """The appointments that a list proposes, with rejected lines (`wrong`) and questions."""
 
     found: list[Term] = field(default_factory=list)
     ended: dict[int, dt.datetime] = field(default_factory=dict)
-    """Holdings of others that end, because somebody follows."""
+    """The new end of each appointment that ends because the list names a successor."""
     settled: set[int] = field(default_factory=set)
-    """Holdings of whom the list names elsewhere: somebody has said, or is asked, which of the two is right."""
+    """Appointments whose holder the list has in another position. The user decides which position is right."""
     wrong: dict[int, Why] = field(default_factory=dict)
     questions: list[Question] = field(default_factory=list)

@@ -1,4 +1,4 @@
-"""What a list leaves open: asked once for all lines that say the same, and answered where it is asked."""
+"""The questions that a staff import asks. Each is asked once for all lines with the same text."""
 
 from __future__ import annotations
 
@@ -9,50 +9,54 @@ from enum import StrEnum
 from typing import Final
 
 LEAVE: Final = "leave"
-"""The answer that leaves the lines out; they come back with the others."""
+"""The answer that skips the lines. They are returned with the other rejected lines."""
 NOBODY: Final = "nobody"
 """The answer that leaves a position vacant."""
 
 
 class Asked(StrEnum):
-    """What is asked."""
+    """The topic of a question."""
 
-    OFFICE = "office"  # which office the words mean, or what kind of office is to be made
-    ROLE = "role"  # what somebody of the provincial office does for the plan
-    PERSON = "person"  # whether it is somebody who is known already
-    HOLDER = "holder"  # who holds a position that one person has at a time
+    OFFICE = "office"  # which office a name means, or what kind of office to create
+    ROLE = "role"  # which planning role a member of the provincial office has
+    PERSON = "person"  # whether the person is already in the register
+    HOLDER = "holder"  # who holds a position that allows only one holder
     PLANNER = "planner"  # who plans for an office that would have nobody
     SECRETARY = "secretary"  # who the secretary of the provincial committee is
-    RETURN = "return"  # whether somebody is there again whose time was ended
-    WHOLE = "whole"  # whether the list names everybody in the positions that it speaks of
-    REMARK = "remark"  # whether a day in a remark is the last one
-    SPELLING = "spelling"  # whether the register or the list writes a name, an address or a job right
+    RETURN = "return"  # whether a person whose appointment was ended has returned
+    WHOLE = "whole"  # whether the list names all holders of the positions that it covers
+    REMARK = "remark"  # whether a date in a remark is the person's last day
+    SPELLING = "spelling"  # whether the register or the list has the right name, email address or job title
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """One question.
+    """A question to the user who imports a staff list.
 
-    Answers: `new:agency` (an office of this kind is made), `same:สำนักงาน…` (another way to write this office),
-    `role:province_strategy`, `own` (in the provincial office, without a part in planning), `person:ID` (it is this
-    one), `other` (somebody else of that name), `in_turn` (each until the next one comes), `line:12` (this one alone),
-    `again`, `keep:…` and `take:…` (the register's way to write it, or the list's),
-    `whole` and `part`, `until:2027-09-30` and `no_end`, `nobody`, and `leave`.
+    An office question is answered with `new:agency` (create an office of this kind) or `same:สำนักงาน…` (another
+    spelling of this office). A role question is answered with `role:province_strategy`, or `own` (in the provincial
+    office, without planning duties).
+
+    A person is identified with `person:ID`, or `other` (a namesake). Holders are chosen with `in_turn` (each until the
+    next one starts), `line:12` (only this person) or `nobody`.
+
+    The other answers are `again` (the person has returned), `keep:…` or `take:…` (the register's or the list's value),
+    `whole` or `part`, `until:2027-09-30` or `no_end`, and `leave` (skip the lines).
     """
 
     key: str
     asked: Asked
     words: str
-    """Of the list, that it is about."""
+    """The text or position that the question is about."""
     lines: Sequence[int]
-    """Which lines wait for it, counted from 0."""
+    """The zero-based numbers of the lines that wait for the answer."""
     options: Sequence[str]
     answer: str = ""
-    """What was answered, else what is taken unless somebody says otherwise; empty: nothing is taken yet."""
+    """The user's answer, or else the default. While it is empty, the lines that wait for it are not imported."""
     held_by: Sequence[str] = ()
-    """Who holds the position that it is about, by id; or who is there and not in the list."""
+    """The ids of the position's holders, or of the holders who are missing from the list."""
     last_day: dt.date | None = None
-    """Of whoever may be there again."""
+    """The recorded last day of a person who may have returned."""
 
 
 def grant(number: int) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""Why a line of a list is not taken, or what is to be known about it: told at its cell, in codes that pages word."""
+"""Codes for why a line of a staff list is rejected or has a note. The web layer translates them."""
 
 from __future__ import annotations
 
@@ -7,33 +7,33 @@ from enum import StrEnum
 
 
 class Reason(StrEnum):
-    """What is wrong, or worth knowing."""
+    """The reason for a rejection or a note."""
 
-    ACTING = "acting"  # somebody only acts in the position: that takes an order
-    ALONE = "alone"  # one person at a time, and somebody else was chosen
-    CLOSED = "closed"  # the office is closed
-    ELSEWHERE = "elsewhere"  # an office of another province
-    KNOWN_EMAIL = "known_email"  # of somebody else in the register
-    HELD = "held"  # somebody else held the position in that past time
-    LEFT_OUT = "left_out"  # somebody said so
+    ACTING = "acting"  # The person only acts in the position, which requires an acting order.
+    ALONE = "alone"  # The position allows one holder, and somebody else was chosen.
+    CLOSED = "closed"  # The office is closed.
+    ELSEWHERE = "elsewhere"  # The office is in another province.
+    KNOWN_EMAIL = "known_email"  # Somebody else in the register has the email address.
+    HELD = "held"  # Somebody else held the position in that past period.
+    LEFT_OUT = "left_out"  # The user chose to skip the line.
     NO_NAME = "no_name"
     NO_OFFICE = "no_office"
-    NOT_YOURS = "not_yours"  # who imports may not say who holds this position
-    OPEN = "open"  # a question about it is not answered
-    OVER = "over"  # it has ended, and nobody says when it began
-    PERIOD = "period"  # it ends before it begins
-    SHARED_EMAIL = "shared_email"  # of another person in the list
-    UNREADABLE = "unreadable"  # what stands in the cell
+    NOT_YOURS = "not_yours"  # The importer may not appoint people to this position.
+    OPEN = "open"  # A question about the line is unanswered.
+    OVER = "over"  # The appointment has ended, and the list gives no start.
+    PERIOD = "period"  # The appointment ends before it begins.
+    SHARED_EMAIL = "shared_email"  # Another person in the list has the email address.
+    UNREADABLE = "unreadable"  # A cell cannot be read.
 
 
 @dataclass(frozen=True, slots=True)
 class Why:
-    """One thing about a line."""
+    """A rejection or note about one line."""
 
     reason: Reason
     field: str = ""
     """The column: name, position, unit, email, from, to."""
     text: str = ""
-    """What stands there, or what it collides with."""
+    """The text of the cell, or the value that it conflicts with."""
     line: int | None = None
-    """The other line that it is about, counted from 0."""
+    """The zero-based number of the other line that is involved."""

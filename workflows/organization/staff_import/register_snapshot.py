@@ -1,4 +1,4 @@
-"""What the register knows of a province when a list is compared with it: offices, people, who holds what."""
+"""A snapshot of a province's offices, people and appointments, with which a staff list is compared."""
 
 from __future__ import annotations
 
@@ -19,45 +19,45 @@ Value = TypeVar("Value")
 
 @dataclass(frozen=True, slots=True)
 class KnownOffice:
-    """A unit that is there."""
+    """A unit in the register."""
 
     code: str
     kind: UnitKind
     name: str
     is_closed: bool = False
     former: tuple[str, ...] = ()
-    """Names that were corrected: an older list still has them."""
+    """Former names, which an older list may still use."""
     is_merged: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class KnownPerson:
-    """Somebody of the register."""
+    """A person in the register."""
 
     id: str
     name: str
     email: str = ""
     left: dt.datetime | None = None
-    """When they left the service; None also of whoever will leave on a later day."""
+    """When the person left the service. None if they have not left yet."""
     former: tuple[str, ...] = ()
-    """Names that were corrected: an older list still has them."""
+    """Former names, which an older list may still use."""
     corrected: frozenset[str] = frozenset()
-    """What people have corrected themselves, not by a list: name, email, title, valid_to."""
+    """The fields that were last corrected manually rather than by an import: name, email, title, valid_to."""
 
     @property
     def key(self) -> NameKey:
-        """The name as it is compared."""
+        """The name, normalised for comparison."""
         return name_key(self.name)
 
     @property
     def keys(self) -> frozenset[NameKey]:
-        """All names that somebody has or had."""
+        """The person's current and former names, normalised."""
         return frozenset((self.key, *map(name_key, self.former)))
 
 
 @dataclass(frozen=True, slots=True)
 class KnownTerm:
-    """Somebody holds or held a position."""
+    """An appointment in the register."""
 
     id: int
     person: str
@@ -65,26 +65,26 @@ class KnownTerm:
     start: dt.datetime
     end: dt.datetime | None = None
     title: str = ""
-    was_ended: bool = False  # by somebody, not by a last day that was known from the beginning
+    was_ended: bool = False  # whether somebody ended it, as opposed to an end that was set from the start
 
     @property
     def has_begun(self) -> bool:
-        """Whether it began or will: what ends at its start never was."""
+        """Whether the appointment has taken or will take effect. One that ends at its start was cancelled."""
         return self.end is None or self.end > self.start
 
     def goes_on(self, now: dt.datetime) -> bool:
-        """Tell whether it is not over: it holds, or will."""
+        """Return whether the appointment is current or in the future."""
         return self.has_begun and (self.end is None or self.end > now)
 
     def meets(self, start: dt.datetime, end: dt.datetime | None) -> bool:
-        """Tell whether it shares a moment with a period."""
-        goes_on = self.end is None or self.end > start
-        return self.has_begun and goes_on and (end is None or self.start < end)
+        """Return whether the appointment overlaps a period."""
+        lasts_past_start = self.end is None or self.end > start
+        return self.has_begun and lasts_past_start and (end is None or self.start < end)
 
 
 @dataclass(slots=True, eq=False)
 class Register:
-    """The register around a province at a moment, found by what lists say."""
+    """The register's data for a province at a moment, indexed by the values that lists contain."""
 
     province: str
     now: dt.datetime
@@ -100,16 +100,16 @@ class Register:
 
     @property
     def today(self) -> dt.datetime:
-        """The moment at which the day began in Thailand: whoever begins from now on begins with it."""
+        """The start of the current day in Thailand, which is when appointments without a start date begin."""
         return moment_of(day_of(self.now), dt.time())
 
     def __post_init__(self) -> None:
-        inside = [office for office in self.offices.values() if office.code.startswith(f"{self.province}-")]
-        inside = [office for office in inside if not office.is_merged]
+        offices = [office for office in self.offices.values() if office.code.startswith(f"{self.province}-")]
+        offices = [office for office in offices if not office.is_merged]
         people = self.people.values()
-        earlier = {(key_of(name, self.province), office.code) for office in inside for name in office.former}
-        present = _grouped((key_of(office.name, self.province), office.code) for office in inside)
-        self.by_key = {**_grouped(sorted(earlier)), **present}
+        former_keys = {(key_of(name, self.province), office.code) for office in offices for name in office.former}
+        by_current_key = _grouped((key_of(office.name, self.province), office.code) for office in offices)
+        self.by_key = {**_grouped(sorted(former_keys)), **by_current_key}
         self.by_email = _grouped((person.email.casefold(), person.id) for person in people if person.email)
         former = ((key, person.id) for person in people for key in sorted(person.keys - {person.key}, key=str))
         self.by_name = _grouped([*((person.key, person.id) for person in people), *former])
@@ -118,7 +118,7 @@ class Register:
 
 
 def _grouped(pairs: Iterable[tuple[Key, Value]]) -> Mapping[Key, Sequence[Value]]:
-    found: dict[Key, list[Value]] = defaultdict(list)
+    groups: dict[Key, list[Value]] = defaultdict(list)
     for key, value in pairs:
-        found[key].append(value)
-    return dict(found)
+        groups[key].append(value)
+    return dict(groups)

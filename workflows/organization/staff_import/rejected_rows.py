@@ -1,4 +1,4 @@
-"""The lines that were not taken, as a workbook that is mended and imported again: the same cells, and why."""
+"""Exports rejected rows with their reasons, as a workbook that the user can fix and import again."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from workflows.organization.staff_import.reader.headings import REASON_HEADINGS 
 
 
 def is_returned(lines: Sequence[StaffLine]) -> bool:
-    """Tell whether a list is such a workbook: a part of another list, which says nothing of those who are not in it."""
+    """Return whether a list is a workbook of rejected rows. Such a list is partial, so nobody is missing from it."""
     return any(not line.cells.keys().isdisjoint(HEADINGS.values()) for line in lines)
 
 
 def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, language: str) -> bytes:
-    """Return the lines that have a reason, under the headings of their file, with the reason behind them.
+    """Return a workbook of the rejected lines, with their original headings and a last column for the reason.
 
     Args:
         lines: All lines of the list.
-        reasons: Why a line was not taken, by its number from 0.
-        language: Of the reasons, `th` or `en`; a column of reasons that came with the file gives way to it.
+        reasons: Why each line was rejected, by its zero-based number.
+        language: The language of the reasons, `th` or `en`. A reason column in the uploaded file is replaced.
     """
-    returned = [(lines[number].cells, reasons[number]) for number in sorted(reasons)]
-    heads = [
-        *dict.fromkeys(head for cells, _reason in returned for head in cells if head not in HEADINGS.values()),
+    rejected = [(lines[number].cells, reasons[number]) for number in sorted(reasons)]
+    headings = [
+        *dict.fromkeys(heading for cells, _reason in rejected for heading in cells if heading not in HEADINGS.values()),
         HEADINGS[language],
     ]
-    rows = [[*(cells.get(head, "") for head in heads[:-1]), reason] for cells, reason in returned]
-    return spreadsheets.as_workbook([spreadsheets.Sheet("Sheet", heads, rows)])
+    rows = [[*(cells.get(heading, "") for heading in headings[:-1]), reason] for cells, reason in rejected]
+    return spreadsheets.as_workbook([spreadsheets.Sheet("Sheet", headings, rows)])

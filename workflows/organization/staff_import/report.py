@@ -1,4 +1,4 @@
-"""What an import left open, in codes, so that each reader gets it in their own language."""
+"""Reports what an import left unresolved. The report uses codes, so that it can be shown in any language."""
 
 from __future__ import annotations
 
@@ -26,20 +26,24 @@ class Report:
     rejections: Sequence[Rejection]  # in the order of the lines
     appointed: Sequence[tuple[str, str]]  # the position and name of people whom an answer appoints
     vacant: Sequence[str]
-    names: Mapping[str, str]  # of offices, by code or mark
+    names: Mapping[str, str]  # the names of offices, by code or placeholder
 
 
 def rejection_of(number: int, proposal: Proposal) -> Rejection:
     """Return why a line is not imported. The question loses its options, which name other people."""
-    why = proposal.whys[number]
-    waiting = (one for one in proposal.questions if not one.answer and number in one.lines)
-    asked = next(waiting, None) if why.reason is Reason.OPEN else None
-    return Rejection(why, other_row(why, proposal), replace(asked, lines=(), options=(), held_by=()) if asked else None)
+    issue = proposal.whys[number]
+    waiting = (question for question in proposal.questions if not question.answer and number in question.lines)
+    open_question = next(waiting, None) if issue.reason is Reason.OPEN else None
+    return Rejection(
+        issue,
+        other_row(issue, proposal),
+        replace(open_question, lines=(), options=(), held_by=()) if open_question else None,
+    )
 
 
-def other_row(why: Why, proposal: Proposal) -> int | None:
+def other_row(issue: Why, proposal: Proposal) -> int | None:
     """Return the row of the file to which a reason refers."""
-    return proposal.lines[why.line].at.row if why.line is not None else None
+    return proposal.lines[issue.line].at.row if issue.line is not None else None
 
 
 def report_of(proposal: Proposal) -> Report:

@@ -1,4 +1,4 @@
-"""Whoever has left and stands in the next list all the same: is there again only when somebody says so."""
+"""Handles people who have left but appear in a later list. They return only if the user confirms it."""
 
 from __future__ import annotations
 
@@ -17,36 +17,38 @@ _NEVER: Final = dt.datetime.min.replace(tzinfo=dt.UTC)
 
 
 def ask_for_returns(terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
-    """Ask about those who have left, or whose time somebody has ended, and whom the list names all the same."""
-    asked_already = {asked.key for asked in terms.questions}
+    """Ask about listed people who have left, or whose appointment somebody has ended."""
+    asked_already = {question.key for question in terms.questions}
     for term in terms.found:
         person = term.who.person
         if person is None or term.gives_up or f"spelling:to:{term.lines[0]}" in asked_already:
             continue
-        ended = _ended(term, person, register)
-        if ended is None or term.who.is_said:
+        recorded_end = _ended(term, person, register)
+        if recorded_end is None or term.who.is_said:
             continue
-        last = last_day(ended) if ended != _NEVER else None
-        key = f"return:{last or ''}:{term.lines[0]}"  # an answer is about this end, not about a later one
+        recorded_last_day = last_day(recorded_end) if recorded_end != _NEVER else None
+        key = f"return:{recorded_last_day or ''}:{term.lines[0]}"  # valid for this end only
         answer = answers.get(key, "")
         terms.questions.append(
-            Question(key, Asked.RETURN, term.who.name, term.lines, [AGAIN, LEAVE], answer, last_day=last)
+            Question(key, Asked.RETURN, term.who.name, term.lines, [AGAIN, LEAVE], answer, last_day=recorded_last_day)
         )
         if answer != AGAIN:
-            why = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
-            terms.wrong.update(dict.fromkeys(term.lines, Why(why, "to", term.who.name)))
-        elif term.start and Change.NEW in term.changes and term.start < ended:
+            reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
+            terms.wrong.update(dict.fromkeys(term.lines, Why(reason, "to", term.who.name)))
+        elif term.start and Change.NEW in term.changes and term.start < recorded_end:
             term.start = None
 
 
 def _ended(term: Term, person: KnownPerson, register: Register) -> dt.datetime | None:
-    """Return when somebody was said to be there no longer whom the list has there; `_NEVER` of what was called off."""
-    known = term.known
-    if known is not None:
-        return known.end if known.was_ended and Change.GOES_ON in term.changes else None
+    """Return the recorded end or departure that a listed term contradicts, or `_NEVER` for a cancelled appointment."""
+    existing = term.known
+    if existing is not None:
+        return existing.end if existing.was_ended and Change.GOES_ON in term.changes else None
     if term.end and term.end <= register.now:
         return None
     if person.left is not None:
         return person.left
-    mine = (one for one in register.of_person.get(person.id, ()) if one.position == term.position)
-    return _NEVER if any(one.was_ended and not one.has_begun for one in mine) else None
+    appointments = (
+        appointment for appointment in register.of_person.get(person.id, ()) if appointment.position == term.position
+    )
+    return _NEVER if any(appointment.was_ended and not appointment.has_begun for appointment in appointments) else None

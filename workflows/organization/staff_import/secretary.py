@@ -41,23 +41,23 @@ def ask_for_secretary(
     question = Question(SECRETARY, Asked.SECRETARY, position, (), options, answer)
     if (job := candidates.get(answer)) is None:
         return question, None
-    ends = (one.end for one in register.of_position.get(position, ()) if one.end)
+    ends = (appointment.end for appointment in register.of_position.get(position, ()) if appointment.end)
     start = max((end for end in ends if register.today < end <= register.now), default=None)
     return question, Term(job.who, position, [], start, job.end, "", changes=(Change.NEW,))
 
 
 def _serving(terms: Sequence[Term], register: Register, ending: Collection[int]) -> Sequence[Term]:
-    """Return today's terms after the import: those of the list, and the register's at the provincial office."""
-    replaced = {known.id for term in terms for known in (term.known, term.gives_up) if known} | {*ending}
+    """Return today's terms after the import: the list's terms, and the provincial office's existing ones."""
+    replaced = {existing.id for term in terms for existing in (term.known, term.gives_up) if existing} | {*ending}
     listed = {term.who.person.id: term.who for term in terms if term.who.person}
-    found = [*terms]
+    all_terms = [*terms]
     for role in (SECRETARY_ROLE, *_LIKELY):
-        for known in register.of_position.get(group(role, register.province), ()):
-            if known.id not in replaced:
-                person = register.people[known.person]
-                who = listed.get(person.id) or Someone([], person.key, set(), person.name, person=person)
-                found.append(Term(who, known.position, [], known.start, known.end, known.title))
-    return [term for term in found if _covers(term, register.now)]
+        for existing in register.of_position.get(group(role, register.province), ()):
+            if existing.id not in replaced:
+                person = register.people[existing.person]
+                holder = listed.get(person.id) or Someone([], person.key, set(), person.name, person=person)
+                all_terms.append(Term(holder, existing.position, [], existing.start, existing.end, existing.title))
+    return [term for term in all_terms if _covers(term, register.now)]
 
 
 def _covers(term: Term, now: dt.datetime) -> bool:

@@ -1,4 +1,4 @@
-"""Which of two ways to write something counts: what was corrected in the register stays unless somebody chooses."""
+"""Asks whether the register or the list has the right value. Manual corrections are kept by default."""
 
 from __future__ import annotations
 
@@ -9,36 +9,41 @@ from workflows.organization.staff_import.questions import Asked, Question
 from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 KEEP: Final = "keep"
-"""Begins the answer that lets the register be as it is; what stands there follows."""
+"""The prefix of the answer that keeps the register's value. That value follows the prefix."""
 TAKE: Final = "take"
-"""Begins the answer by which the list is right."""
+"""The prefix of the answer that uses the list's value."""
 
 PLACE: Final = "place:"
-"""Begins what stands for a position, where it is asked in which one somebody is."""
+"""The prefix of a value that is a position, in a question about which position a person holds."""
 
 
 def ask_spelling(
-    person: KnownPerson, what: str, lines: Sequence[int], both: tuple[str, str], answers: Mapping[str, str], *,
+    person: KnownPerson,
+    field_name: str,
+    lines: Sequence[int],
+    values: tuple[str, str],
+    answers: Mapping[str, str],
+    *,
     is_corrected: bool | None = None,
-) -> Question:  # fmt: skip
-    """Return the question which is right, answered: by the register where it was corrected, else by the list.
+) -> Question:
+    """Return the question which value is right. The default is the list's, unless the register's was corrected.
 
     Args:
-        person: Whom it is about.
-        what: Of them: name, email, title, unit, position or to (the last day).
-        lines: Of the list that say it otherwise.
-        both: What the register says, and what the list says.
-        answers: What somebody has said about the list so far.
-        is_corrected: Whether people have corrected it; unless told, what is known of the person says so.
+        person: The person whom the question is about.
+        field_name: One of name, email, title, unit, position or to (the last day).
+        lines: The lines of the list that differ from the register.
+        values: The register's value and the list's value.
+        answers: The user's answers so far.
+        is_corrected: Whether the register's value was corrected manually. By default, `person.corrected` decides.
     """
-    key = f"spelling:{what}:{lines[0]}"
-    options = [f"{way}:{text}" for way, text in zip((KEEP, TAKE), both, strict=True)]
+    key = f"spelling:{field_name}:{lines[0]}"
+    options = [f"{prefix}:{text}" for prefix, text in zip((KEEP, TAKE), values, strict=True)]
     answer = answers.get(key, "")
-    is_corrected = what in person.corrected if is_corrected is None else is_corrected
-    usual = options[0] if is_corrected else options[1]
-    return Question(key, Asked.SPELLING, person.name, lines, options, answer if answer in options else usual)
+    is_corrected = field_name in person.corrected if is_corrected is None else is_corrected
+    default_answer = options[0] if is_corrected else options[1]
+    return Question(key, Asked.SPELLING, person.name, lines, options, answer if answer in options else default_answer)
 
 
-def keeps_register(asked: Question) -> bool:
-    """Tell whether the register stays as it is."""
-    return asked.answer.startswith(f"{KEEP}:")
+def keeps_register(question: Question) -> bool:
+    """Return whether the answer keeps the register's value."""
+    return question.answer.startswith(f"{KEEP}:")

@@ -1,4 +1,4 @@
-"""From when until when somebody of a list holds a position, and what of it the register does not say yet."""
+"""Works out the dates of the appointments in a staff list, and how they differ from the register."""
 
 from __future__ import annotations
 
@@ -25,24 +25,27 @@ from workflows.organization.structure.office_names import tidy
 IN_TURN: Final = "in_turn"
 NO_END: Final = "no_end"
 UNTIL: Final = "until"
-"""Begins the answer that a day is the last one."""
+"""The prefix of the answer that confirms a date as the last day."""
 BETWEEN: Final = ", "
-"""Between two jobs that somebody has in one office."""
+"""Separates two job titles that a person has in one office."""
 
 
 def find_terms(
-    lines: Sequence[StaffLine], people: Iterable[Someone], positions: Mapping[int, str], register: Register,
+    lines: Sequence[StaffLine],
+    people: Iterable[Someone],
+    positions: Mapping[int, str],
+    register: Register,
     answers: Mapping[str, str],
-) -> Terms:  # fmt: skip
-    """Return who of the list holds what, compared with the register."""
+) -> Terms:
+    """Return the appointments that the list proposes, compared with the register."""
     terms = Terms()
-    for one in people:
+    for listed in people:
         by_position: dict[str, list[int]] = defaultdict(list)
-        for number in one.lines:
+        for number in listed.lines:
             if number in positions and not _is_wrong(number, lines[number], register, terms):
                 by_position[positions[number]].append(number)
         for position, numbers in by_position.items():
-            terms.found += _terms_of(one, position, numbers, lines, register.now)
+            terms.found += _terms_of(listed, position, numbers, lines, register.now)
     for term in terms.found:
         _find_known(term, register)
         term.start = term.known.start if term.known else term.start
@@ -50,9 +53,9 @@ def find_terms(
         _keep_place(term, terms, register, answers)
         _ask_for_end(term, lines, terms, answers, register.now)
     _sole(terms, register, answers)
-    tells_ends = any(line.end for line in lines)
+    has_end_dates = any(line.end for line in lines)
     for term in terms.found:
-        _compare(term, tells_ends=tells_ends)
+        _compare(term, tells_ends=has_end_dates)
         _keep_title(term, terms, answers)
         _keep_end(term, terms, answers, register.now)
     ask_for_returns(terms, register, answers)
@@ -64,6 +67,7 @@ def find_terms(
 
 
 def _is_wrong(number: int, line: StaffLine, register: Register, terms: Terms) -> bool:
+    """Reject a line whose period is reversed, or is over and has no start. Return whether it is rejected."""
     if line.start and line.end and line.end < line.start:
         terms.wrong[number] = Why(Reason.PERIOD, "to", line.end.isoformat())
     elif line.start is None and line.end and _after(line.end) <= register.now:
@@ -77,33 +81,35 @@ def _after(day: dt.date) -> dt.datetime:
 
 
 def _terms_of(
-    one: Someone, position: str, numbers: Sequence[int], lines: Sequence[StaffLine], now: dt.datetime
+    listed: Someone, position: str, numbers: Sequence[int], lines: Sequence[StaffLine], now: dt.datetime
 ) -> Iterator[Term]:
-    """Yield the terms of one person in one position; lines whose time meets are one, but for a job that is to come."""
-    found: list[Term] = []
-    earliest, several = dt.date.min, not role_of(split_group(position)[0]).sole
+    """Yield one person's terms in one position. Overlapping lines are merged, except for a different future job."""
+    merged: list[Term] = []
+    earliest, allows_several_holders = dt.date.min, not role_of(split_group(position)[0]).sole
     for number in sorted(numbers, key=lambda number: (lines[number].start or earliest, number)):
         line = lines[number]
         start = moment_of(line.start, dt.time()) if line.start else None
         end = _after(line.end) if line.end else None
         job = " ".join((line.position or "").split())
-        before = found[-1] if found else None
-        comes = start is not None and start > now and (before is None or before.start is None or before.start < start)
-        if several and before and comes and _is_another(job, before.title):
-            before.end = min(filter(None, (before.end, start)))
-        if before is None or (before.end is not None and start is not None and before.end <= start):
-            found.append(Term(one, position, [number], start, end, job))
+        previous = merged[-1] if merged else None
+        starts_in_future = (
+            start is not None and start > now and (previous is None or previous.start is None or previous.start < start)
+        )
+        if allows_several_holders and previous and starts_in_future and _is_another(job, previous.title):
+            previous.end = min(filter(None, (previous.end, start)))
+        if previous is None or (previous.end is not None and start is not None and previous.end <= start):
+            merged.append(Term(listed, position, [number], start, end, job))
             continue
-        before.lines.append(number)
-        before.start = before.start or start
-        before.end = max(before.end, end) if before.end and end else None
-        if _is_another(job, before.title):
-            before.title = BETWEEN.join(filter(None, (before.title, job)))
-    yield from found
+        previous.lines.append(number)
+        previous.start = previous.start or start
+        previous.end = max(previous.end, end) if previous.end and end else None
+        if _is_another(job, previous.title):
+            previous.title = BETWEEN.join(filter(None, (previous.title, job)))
+    yield from merged
 
 
 def _sole(terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
-    """Ask who holds a position that one person has at a time, where the list and the register name several."""
+    """Ask who holds each single-holder position for which the list and the register name several people."""
     claims: dict[str, list[Term]] = defaultdict(list)
     for term in terms.found:
         if role_of(split_group(term.position)[0]).sole:
@@ -117,44 +123,47 @@ def _sole(terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
 def _settle(
     position: str, claimed: Sequence[Term], terms: Terms, register: Register, answers: Mapping[str, str]
 ) -> None:
-    spoken_of = {term.known.id for term in claimed if term.known}
-    against = [
+    """Ask who holds a single-holder position if its terms overlap, and apply the answer."""
+    matched_ids = {term.known.id for term in claimed if term.known}
+    conflicting = [
         other
         for other in register.of_position.get(position, ())
-        if other.id not in spoken_of and any(_is_in_the_way(other, term, register.now) for term in claimed)
+        if other.id not in matched_ids and any(_is_in_the_way(other, term, register.now) for term in claimed)
     ]
-    seats: list[Term | KnownTerm] = sorted([*against, *claimed], key=lambda seat: seat.start or register.today)
-    begins = [seat.start or register.today for seat in seats]
-    if all(seat.end and seat.end <= after for seat, after in zip(seats, begins[1:], strict=False)):
+    timeline: list[Term | KnownTerm] = sorted(
+        [*conflicting, *claimed], key=lambda tenure: tenure.start or register.today
+    )
+    starts = [tenure.start or register.today for tenure in timeline]
+    if all(tenure.end and tenure.end <= next_start for tenure, next_start in zip(timeline, starts[1:], strict=False)):
         return
     key = f"holder:{position}"
-    options = [*([IN_TURN] if len(set(begins)) == len(begins) else []), *(f"line:{term.lines[0]}" for term in claimed)]
+    options = [*([IN_TURN] if len(set(starts)) == len(starts) else []), *(f"line:{term.lines[0]}" for term in claimed)]
     answer = answers.get(key, "")
     numbers = [number for term in claimed for number in term.lines]
-    held_by = [other.person for other in against]
+    held_by = [other.person for other in conflicting]
     terms.questions.append(Question(key, Asked.HOLDER, position, numbers, [*options, LEAVE], answer, held_by))
     if answer not in options:
-        why = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
-        terms.wrong.update(dict.fromkeys(numbers, Why(why, "position", position)))
+        reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
+        terms.wrong.update(dict.fromkeys(numbers, Why(reason, "position", position)))
     elif answer == IN_TURN:
-        for seat, after in pairwise(seats):
-            _hand_over(seat, after, terms, after.start or register.today)
+        for tenure, successor in pairwise(timeline):
+            _hand_over(tenure, successor, terms, successor.start or register.today)
     else:
         chosen = next(term for term in claimed if answer == f"line:{term.lines[0]}")
-        others = [number for term in claimed if term is not chosen for number in term.lines]
-        terms.wrong.update(dict.fromkeys(others, Why(Reason.ALONE, "position", position, chosen.lines[0])))
-        mine = chosen.who.person.id if chosen.who.person else ""
+        other_lines = [number for term in claimed if term is not chosen for number in term.lines]
+        terms.wrong.update(dict.fromkeys(other_lines, Why(Reason.ALONE, "position", position, chosen.lines[0])))
+        chosen_id = chosen.who.person.id if chosen.who.person else ""
         for other in register.of_position.get(position, ()):
-            if other.person == mine or not other.meets(chosen.start or register.today, chosen.end):
+            if other.person == chosen_id or not other.meets(chosen.start or register.today, chosen.end):
                 continue
-            if chosen.end and chosen.end <= register.now:  # what was is not written anew
+            if chosen.end and chosen.end <= register.now:  # An import does not rewrite the past.
                 terms.wrong.update(dict.fromkeys(chosen.lines, Why(Reason.HELD, "position", position)))
                 return
             if other.start > max(chosen.start or register.now, register.now):
-                chosen.end = min(chosen.end or other.start, other.start)  # who is to come comes
+                chosen.end = min(chosen.end or other.start, other.start)  # A future appointment is kept.
                 continue
             if chosen.start and other.start <= register.now and chosen.start <= other.start:
-                chosen.start = None  # it cannot have been both before: from now on
+                chosen.start = None  # Both cannot have held the position, so the chosen person starts today.
             _hand_over(other, chosen, terms, max(other.start, chosen.start or register.today))
 
 
@@ -163,80 +172,96 @@ def _is_in_the_way(other: KnownTerm, term: Term, now: dt.datetime) -> bool:
     return not is_own and other.meets(term.start or now, term.end)
 
 
-def _hand_over(seat: Term | KnownTerm, after: Term | KnownTerm, terms: Terms, moment: dt.datetime) -> None:
-    """Let one person hold a position up to the moment at which the next one comes."""
-    if isinstance(seat, Term):
-        seat.end = min(seat.end or moment, moment)
-        before = seat.known
+def _hand_over(outgoing: Term | KnownTerm, incoming: Term | KnownTerm, terms: Terms, moment: dt.datetime) -> None:
+    """End one person's term at the moment when the next person's begins."""
+    if isinstance(outgoing, Term):
+        outgoing.end = min(outgoing.end or moment, moment)
+        predecessor = outgoing.known
     else:
-        before = seat
-        if seat.end is None or seat.end > moment:
-            terms.ended[seat.id] = moment
-    if isinstance(after, Term):
-        after.follows = before
+        predecessor = outgoing
+        if outgoing.end is None or outgoing.end > moment:
+            terms.ended[outgoing.id] = moment
+    if isinstance(incoming, Term):
+        incoming.follows = predecessor
 
 
 def _is_another(job: str, title: str) -> bool:
-    """Tell whether a job is none of those that a title names."""
+    """Return whether a job is not among the jobs that a combined title lists."""
     return bool(job) and tidy(job) not in map(tidy, title.split(BETWEEN))
 
 
 def _find_known(term: Term, register: Register) -> None:
-    """Find what the register has of a term: of several holdings the one of whose time the list speaks."""
-    who, now = term.who.person, register.now
-    held = (known for known in (register.of_person.get(who.id, ()) if who else ()) if known.position == term.position)
-    mine = sorted((known for known in held if known.has_begun), key=lambda known: known.start)
-    meeting = [known for known in mine if known.meets(term.start or now, term.end)]
+    """Match a term to an appointment in the register. Among several, choose the one in the listed period."""
+    person, now = term.who.person, register.now
+    in_position = (
+        existing
+        for existing in (register.of_person.get(person.id, ()) if person else ())
+        if existing.position == term.position
+    )
+    appointments = sorted(
+        (existing for existing in in_position if existing.has_begun), key=lambda existing: existing.start
+    )
+    overlapping = [existing for existing in appointments if existing.meets(term.start or now, term.end)]
     if term.start and term.start > now:
-        _find_coming(term, meeting, now)
+        _find_coming(term, overlapping, now)
         return
-    said, until = term.end, term.end if term.end and term.end <= now else now
-    term.known = next((known for known in reversed(meeting) if known.start <= until), None)
-    if term.known is None and term.start is None:  # whom somebody has ended does not come back unasked
-        term.known = next((known for known in reversed(mine) if known.was_ended and known.start <= until), None)
-    later = next((known for known in mine if known.start > until), None)
+    listed_end, cutoff = term.end, term.end if term.end and term.end <= now else now
+    term.known = next((existing for existing in reversed(overlapping) if existing.start <= cutoff), None)
+    if term.known is None and term.start is None:  # An ended appointment is not renewed without asking.
+        term.known = next(
+            (existing for existing in reversed(appointments) if existing.was_ended and existing.start <= cutoff), None
+        )
+    later = next((existing for existing in appointments if existing.start > cutoff), None)
     if later and term.known is None and term.start is None and not _is_another(term.title, later.title):
         term.known = later
-    elif later and (said is None or said > later.start):
+    elif later and (listed_end is None or listed_end > later.start):
         term.end = later.start
-    is_settled = term.known and term.known.end and term.known.end > now and (later or term.known.was_ended)
-    if said is None and term.known and is_settled:
-        term.end = term.known.end  # a list that gives no last day does not undo the one that is known
+    has_fixed_end = term.known and term.known.end and term.known.end > now and (later or term.known.was_ended)
+    if listed_end is None and term.known and has_fixed_end:
+        term.end = term.known.end  # A list without a last day does not remove the recorded one.
 
 
 def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
-    """Let somebody choose where a person is who was moved in the register, and whom the list has at the old place."""
+    """Ask which position is right if the register records a transfer but the list has the old position."""
     person, now = term.who.person, register.now
     if person is None or (term.known and term.known.goes_on(now)) or (term.end and term.end <= now):
         return
-    mine = register.of_person.get(person.id, ())
-    ended = [known.end for known in mine if known.position == term.position and known.was_ended and known.end]
-    listed = {other.position for other in terms.found if other.who is term.who}
-    since = [
-        known
-        for known in mine
-        if known.goes_on(now) and known.position not in listed and split_group(known.position)[1] in register.offices
-        and ended and max(ended) <= known.start <= now and (term.start is None or term.start <= known.start)
-    ]  # fmt: skip
-    if not since:
+    appointments = register.of_person.get(person.id, ())
+    old_ends = [
+        existing.end
+        for existing in appointments
+        if existing.position == term.position and existing.was_ended and existing.end
+    ]
+    listed_positions = {other.position for other in terms.found if other.who is term.who}
+    later_appointments = [
+        existing
+        for existing in appointments
+        if existing.goes_on(now)
+        and existing.position not in listed_positions
+        and split_group(existing.position)[1] in register.offices
+        and old_ends
+        and max(old_ends) <= existing.start <= now
+        and (term.start is None or term.start <= existing.start)
+    ]
+    if not later_appointments:
         return
-    present = since[-1]
-    what = "position" if split_group(present.position)[1] == split_group(term.position)[1] else "unit"
-    both = f"{PLACE}{present.position}", f"{PLACE}{term.position}"
-    asked = ask_spelling(person, what, tuple(term.lines), both, answers, is_corrected=True)
-    terms.questions.append(asked)
-    terms.settled.add(present.id)
-    if keeps_register(asked):
-        term.position, term.known, term.title = present.position, present, present.title
-        term.start, term.end = present.start, present.end
+    current = later_appointments[-1]
+    field_name = "position" if split_group(current.position)[1] == split_group(term.position)[1] else "unit"
+    positions = f"{PLACE}{current.position}", f"{PLACE}{term.position}"
+    question = ask_spelling(person, field_name, tuple(term.lines), positions, answers, is_corrected=True)
+    terms.questions.append(question)
+    terms.settled.add(current.id)
+    if keeps_register(question):
+        term.position, term.known, term.title = current.position, current, current.title
+        term.start, term.end = current.start, current.end
     else:
-        term.gives_up = present
+        term.gives_up = current
 
 
 def _ask_for_end(
     term: Term, lines: Sequence[StaffLine], terms: Terms, answers: Mapping[str, str], now: dt.datetime
 ) -> None:
-    """Ask whether the day in a remark is the last one; nothing waits for the answer, and nothing ends without it."""
+    """Ask whether the date in a remark is the last day. Without an answer, the line is imported without that end."""
     for number in term.lines:
         remark = remark_of(lines[number])
         day = last_day_in(remark)
@@ -246,72 +271,78 @@ def _ask_for_end(
             continue
         key, options = f"remark:{number}", [f"{UNTIL}:{day.isoformat()}", NO_END]
         answer = answers.get(key, "")
-        words = f"{term.who.name}: {remark}"
+        subject = f"{term.who.name}: {remark}"
         terms.questions.append(
-            Question(key, Asked.REMARK, words, [number], options, answer if answer in options else "")
+            Question(key, Asked.REMARK, subject, [number], options, answer if answer in options else "")
         )
         if answer == options[0]:
             term.end = _after(day)
 
 
-def _find_coming(term: Term, meeting: Sequence[KnownTerm], now: dt.datetime) -> None:
-    """Find what the register has of somebody who is to come; another job from that day on is a holding of its own."""
-    term.known = next((known for known in meeting if known.start > now), None) or next(iter(meeting), None)
-    several = not role_of(split_group(term.position)[0]).sole
-    if term.known and term.known.start <= now and several and _is_another(term.title, term.known.title):
+def _find_coming(term: Term, overlapping: Sequence[KnownTerm], now: dt.datetime) -> None:
+    """Match a future term to the register. A different job from that day on becomes a separate appointment."""
+    term.known = next((existing for existing in overlapping if existing.start > now), None) or next(
+        iter(overlapping), None
+    )
+    allows_several_holders = not role_of(split_group(term.position)[0]).sole
+    if term.known and term.known.start <= now and allows_several_holders and _is_another(term.title, term.known.title):
         term.known, term.gives_up, term.follows = None, term.known, term.known
 
 
 def _compare(term: Term, *, tells_ends: bool) -> None:
-    """Find what the list says otherwise than the register."""
-    known = term.known
-    if known is None:
+    """Record how a term differs from the register."""
+    existing = term.known
+    if existing is None:
         term.changes = (Change.NEW,)
         return
     changes = []
-    if last_day(term.end) != last_day(known.end) and (term.end or tells_ends or known.was_ended):
-        shorter = known.end is None or (term.end is not None and term.end < known.end)
+    if last_day(term.end) != last_day(existing.end) and (term.end or tells_ends or existing.was_ended):
+        shorter = existing.end is None or (term.end is not None and term.end < existing.end)
         changes.append(Change.ENDS if shorter else Change.GOES_ON)
-    if term.title and tidy(term.title) != tidy(known.title):
+    if term.title and tidy(term.title) != tidy(existing.title):
         changes.append(Change.TITLE)
     term.changes = tuple(changes)
 
 
 def _keep_title(term: Term, terms: Terms, answers: Mapping[str, str]) -> None:
-    """Let somebody choose the job's name where it was corrected in the register."""
+    """Ask which job title is right if the register's title was corrected manually."""
     person = term.who.person
     if person is None or term.known is None or Change.TITLE not in term.changes or "title" not in person.corrected:
         return
-    asked = ask_spelling(person, "title", tuple(term.lines), (term.known.title, term.title), answers)
-    terms.questions.append(asked)
-    if keeps_register(asked):
+    question = ask_spelling(person, "title", tuple(term.lines), (term.known.title, term.title), answers)
+    terms.questions.append(question)
+    if keeps_register(question):
         term.changes = tuple(change for change in term.changes if change is not Change.TITLE)
 
 
 def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.datetime) -> None:
-    """Let somebody choose the last day that is to come, where people have said another one than the list.
+    """Ask which future last day is right if somebody recorded a different one than the list has.
 
-    Where the list says what comes after it, or who follows, its day counts.
+    The list's date is used without asking if the list says what comes next, or who succeeds the person.
     """
-    person, known = term.who.person, term.known
-    is_over = known is not None and known.end is not None and known.end <= now
-    if person is None or known is None or is_over or not {Change.ENDS, Change.GOES_ON} & set(term.changes):
+    person, existing = term.who.person, term.known
+    is_over = existing is not None and existing.end is not None and existing.end <= now
+    if person is None or existing is None or is_over or not {Change.ENDS, Change.GOES_ON} & set(term.changes):
         return
-    beside = sum(other.who is term.who and other.position == term.position for other in terms.found) > 1
-    was_said = "valid_to" in person.corrected or (known.was_ended and known.end is not None)
-    if beside or not was_said or role_of(split_group(term.position)[0]).sole:
+    has_further_term = sum(other.who is term.who and other.position == term.position for other in terms.found) > 1
+    was_set_manually = "valid_to" in person.corrected or (existing.was_ended and existing.end is not None)
+    if has_further_term or not was_set_manually or role_of(split_group(term.position)[0]).sole:
         return
-    days = [day.isoformat() if (day := last_day(end)) else "" for end in (known.end, term.end)]
-    asked = ask_spelling(person, "to", tuple(term.lines), (days[0], days[1]), answers, is_corrected=True)
-    terms.questions.append(asked)
-    if keeps_register(asked):
-        term.end = known.end
+    days = [day.isoformat() if (day := last_day(end)) else "" for end in (existing.end, term.end)]
+    question = ask_spelling(person, "to", tuple(term.lines), (days[0], days[1]), answers, is_corrected=True)
+    terms.questions.append(question)
+    if keeps_register(question):
+        term.end = existing.end
         term.changes = tuple(change for change in term.changes if change is Change.TITLE)
 
 
 def _first_moment(term: Term, terms: Terms, register: Register) -> dt.datetime:
-    """Return when somebody begins of whom the list gives no day: with today, or when the place became free today."""
-    who, sole = term.who.person, role_of(split_group(term.position)[0]).sole
-    before = [one for one in register.of_position.get(term.position, ()) if sole or (who and one.person == who.id)]
-    ends = [terms.ended.get(one.id, one.end) for one in before if one.has_begun]
+    """Return the start of a term without a start date: the start of today, or when the position became free today."""
+    person, sole = term.who.person, role_of(split_group(term.position)[0]).sole
+    earlier = [
+        appointment
+        for appointment in register.of_position.get(term.position, ())
+        if sole or (person and appointment.person == person.id)
+    ]
+    ends = [terms.ended.get(appointment.id, appointment.end) for appointment in earlier if appointment.has_begun]
     return max([register.today, *(end for end in ends if end and end <= register.now)])

@@ -1,4 +1,4 @@
-"""The headings of lists of staff, and what a column holds where there are none."""
+"""Recognises the columns of a staff list by their headings or, without headings, by their content."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from workflows.imports.readers.values.periods import is_open
 
 NAME, FIRST, LAST, TITLE = "name", "first", "last", "title"
 NAME_POSITION, POSITION, LEVEL, POSITION_UNIT, UNIT = "name_position", "position", "level", "position_unit", "unit"
-GROUP = "group"  # within an office, which may stand in a column of its own
+GROUP = "group"  # a group within an office; the office may have its own column
 EMAIL, START, END, PERIOD, NUMBER = "email", "from", "to", "period", "number"
 TOLD_AS: Final = {
     **dict.fromkeys((FIRST, LAST, NAME_POSITION), NAME),
@@ -27,7 +27,7 @@ TOLD_AS: Final = {
     GROUP: UNIT,
     PERIOD: START,
 }
-"""Of which field of a line findings about the other columns tell."""
+"""The field of a line under which findings about each of the other columns are reported."""
 REASON_HEADINGS: Final = {"th": "เหตุที่ยังไม่ได้นำเข้า", "en": "Why it was not taken"}
 """The last heading in a workbook of rejected rows, by language. It identifies that workbook when it is uploaded."""
 HEADINGS: Final = {
@@ -47,17 +47,17 @@ HEADINGS: Final = {
     PERIOD: "ระยะเวลา",
     NUMBER: "ลำดับ",
 }
-"""For lines that are given back, where the heading of their file would not tell the field by itself."""
+"""Headings for the workbook of rejected rows, used where the original heading does not identify the field."""
 TICKED: Final = {"position_tick": POSITION, "unit_tick": UNIT}
 """Tick columns, each with the field for which its heading is a value."""
 FIELDS: Final = (*HEADINGS, *TICKED)
 POST: Final = re.compile(
     "นัก|หัวหน้า|ผู้|รอง|รักษา|ปฏิบัติหน้าที่|เจ้า|นาย|ปลัด|(?:อนุ)?กรรมการ|เลขา|ประธาน|ที่ปรึกษา|พนักงาน|นิติกร|วิศวกร|คณะทำงาน|สมาชิก"
 )
-"""How the names of positions begin."""
+"""Matches the start of a job title."""
 _OTHER: Final = "other"
 
-_WORDS: Final = (  # the first that fits tells; headings come without spaces and signs
+_WORDS: Final = (  # The first match wins. Headings are compared without spaces and punctuation.
     (_OTHER, r"เลขที่ตำแหน่ง|ตำแหน่งเลขที่|ประเภท|เกิด|เงินเดือน|วุฒิ|หมายเหตุ|เกษียณ|อายุ|โทรสาร|ชื่อเล่น|ชื่อผู้ใช้"),
     (_OTHER, r"birth|salary|remark|note|username"),
     (NUMBER, r"^(?:ลำดับ(?:ที่)?|ที่|เลขที่|no|n)$"),
@@ -78,25 +78,25 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (GROUP, r"^กลุ่ม|^ฝ่าย|^งาน$"),
     (UNIT, r"^(?:unit|office|department|agency|organi[sz]ation|division)"),
 )
-_KNOWN: Final = tuple((field, re.compile(words)) for field, words in _WORDS)
+_KNOWN: Final = tuple((field, re.compile(pattern)) for field, pattern in _WORDS)
 _TWO_NAMES: Final = re.compile(r"[ก-๙a-z]+\s+[ก-๙a-z]", re.IGNORECASE)
-_TRIED: Final = 200  # rows by which columns without headings are known
+_TRIED: Final = 200  # rows that are examined to infer a column's field
 _MOST_OF: Final = 0.5
 
 
 def field_of(heading: str) -> str | None:
-    """Return what a column of staff holds by its plain heading."""
-    field = next((field for field, words in _KNOWN if words.search(heading)), None)
+    """Return the field that a normalised heading names, or None."""
+    field = next((field for field, pattern in _KNOWN if pattern.search(heading)), None)
     return None if field == _OTHER else field
 
 
 def is_enough(fields: Collection[str]) -> bool:
-    """Tell whether headings are those of a list of staff: they name people, and something of them."""
+    """Return whether these fields make a staff list, which needs a name and at least one other field."""
     return bool({NAME, NAME_POSITION, FIRST} & set(fields)) and len(set(fields)) > 1
 
 
 def is_person(row: Row) -> bool:
-    """Tell whether a row is somebody's, though `ผู้ประสานงาน` and `สำนักงาน…` in it read like headings."""
+    """Return whether a row describes a person, even if `ผู้ประสานงาน` or `สำนักงาน…` in it look like headings."""
     texts = [text for value in row.values if (text := shown(value).strip())]
     names = (name for title, name in map(split_title, texts) if title)
     if any(_TWO_NAMES.match(name) for name in names) or any(map(find_addresses, texts)):
@@ -108,59 +108,66 @@ def with_inferred_columns(table: Table) -> Table:
     """Refine the meaning of a table's columns by their neighbours and their cells."""
     table = _with_ticks(table)
     columns = {column.at: column for column in table.columns}
-    named = table.of_field(NAME)
+    name_columns = table.of_field(NAME)
     fields: dict[int, str | None] = {}
-    if len(named) > 1 and plain_heading(columns[named[0]].heading) == "ชื่อ":  # what is called ชื่อสกุล beside it
-        fields = {**dict.fromkeys(named), named[0]: FIRST, named[1]: LAST}
+    # Next to ชื่อ, ชื่อสกุล is the surname.
+    if len(name_columns) > 1 and plain_heading(columns[name_columns[0]].heading) == "ชื่อ":
+        fields = {**dict.fromkeys(name_columns), name_columns[0]: FIRST, name_columns[1]: LAST}
     if not table.of_field(EMAIL):  # such as "ช่องทางติดต่อ"
-        taken = {column.at for column in table.columns if column.field} | set(table.sheet.hidden_columns)
-        found = _fields_of(table.rows[:_TRIED])
-        fields |= {at: EMAIL for at, field in found.items() if field == EMAIL and at not in taken}
-    columns |= {at: replace(columns.get(at, Column(at, "", None)), field=field) for at, field in fields.items()}
-    return replace(table, columns=[columns[at] for at in sorted(columns)])
+        unavailable = {column.at for column in table.columns if column.field} | set(table.sheet.hidden_columns)
+        inferred = _fields_of(table.rows[:_TRIED])
+        fields |= {index: EMAIL for index, field in inferred.items() if field == EMAIL and index not in unavailable}
+    columns |= {
+        index: replace(columns.get(index, Column(index, "", None)), field=field) for index, field in fields.items()
+    }
+    return replace(table, columns=[columns[index] for index in sorted(columns)])
 
 
 def _with_ticks(table: Table) -> Table:
     """Find the tick columns of positions and offices. Their headings can be in a row below the others."""
     if not table.rows or not table.header_rows:
         return table
-    first = table.rows[0]
-    below = (
-        {} if is_person(first) else {at: text for at, one in enumerate(first.values) if (text := shown(one).strip())}
+    first_row = table.rows[0]
+    labels_below = (
+        {}
+        if is_person(first_row)
+        else {index: text for index, cell in enumerate(first_row.values) if (text := shown(cell).strip())}
     )
-    own = {one.at: one.levels[-1] for one in table.columns if one.levels}
-    for options, skipped in ((below, 1), (own, 0)):
+    heading_labels = {column.at: column.levels[-1] for column in table.columns if column.levels}
+    for options, skipped in ((labels_below, 1), (heading_labels, 0)):
         rows, ticks = table.rows[skipped:_TRIED], {}
         has_marks = False
-        for at, option in options.items():
+        for index, option in options.items():
             field = "position_tick" if POST.match(option) else "unit_tick" if is_office(option) else None
-            texts = [shown(row.values[at]).strip() for row in rows if at < len(row.values)] if field else []
+            texts = [shown(row.values[index]).strip() for row in rows if index < len(row.values)] if field else []
             if field and option not in HEADINGS.values() and are_marks(texts):
-                ticks[at] = Column(at, option, field, is_hidden=at in table.sheet.hidden_columns, levels=(option,))
+                ticks[index] = Column(
+                    index, option, field, is_hidden=index in table.sheet.hidden_columns, levels=(option,)
+                )
                 has_marks |= any(texts)
         if has_marks and len(ticks) > 1:
-            columns = [*(one for one in table.columns if one.at not in ticks), *ticks.values()]
-            header_rows = [*table.header_rows, *[first.number] * skipped]
+            columns = [*(column for column in table.columns if column.at not in ticks), *ticks.values()]
+            header_rows = [*table.header_rows, *[first_row.number] * skipped]
             return replace(table, columns=columns, rows=table.rows[skipped:], header_rows=header_rows)
     return table
 
 
 def by_content(sheet: Sheet) -> Table | None:
-    """Return a list without headings: people are known by their titles, the other columns by what they hold."""
+    """Return the table of a list without headings. Personal titles identify the names, and content the rest."""
     fields: dict[int, str] = {}
-    for at, field in _fields_of(sheet.rows[:_TRIED]).items():
-        if at not in sheet.hidden_columns and (field not in fields.values() or field == START):
-            fields[at] = END if field == START and START in fields.values() else field
+    for index, field in _fields_of(sheet.rows[:_TRIED]).items():
+        if index not in sheet.hidden_columns and (field not in fields.values() or field == START):
+            fields[index] = END if field == START and START in fields.values() else field
     if NAME not in fields.values() or len(fields) < len((NAME, POSITION)):
         return None
-    return Table(sheet=sheet, columns=[Column(at, "", field) for at, field in fields.items()], rows=sheet.rows)
+    return Table(sheet=sheet, columns=[Column(index, "", field) for index, field in fields.items()], rows=sheet.rows)
 
 
 def _fields_of(rows: Sequence[Row]) -> dict[int, str]:
-    """Return what columns hold by what stands in them."""
+    """Return the field of each column, inferred from its cells."""
     width = max((len(row.values) for row in rows), default=0)
-    columns = ((at, [row.values[at] for row in rows if at < len(row.values)]) for at in range(width))
-    return {at: field for at, values in columns if (field := _field_of(values)) is not None}
+    columns = ((index, [row.values[index] for row in rows if index < len(row.values)]) for index in range(width))
+    return {index: field for index, values in columns if (field := _field_of(values)) is not None}
 
 
 def _field_of(values: Sequence[Value]) -> str | None:

@@ -40,22 +40,22 @@ from workflows.organization.staff_import.reader.rows import PeopleReader
 
 __all__ = ["StaffLine", "StaffList", "mask_staff", "read_staff"]
 
-_MOST_NAMESAKES: Final = 50  # with whom a line is compared
+_MOST_NAMESAKES: Final = 50  # the most lines with the same name that a line is compared with
 _COUNTED: Final = "คน|ราย|ท่าน|อัตรา|ตำแหน่ง|people|persons"
 
 
 def pairs(lines: Sequence[StaffLine]) -> Iterator[Finding]:
-    """Yield each line that repeats an earlier one, or has the address of somebody else."""
+    """Yield a finding for each line that repeats an earlier one, or has another person's email address."""
     by_name: dict[str, list[StaffLine]] = {}
     by_email: dict[str, StaffLine] = {}
     for line in lines:
         name = canonical(line.name)
-        known = by_name.setdefault(name, [])
-        first = next((other for other in known if _is_same(line, other)), None) if name else None
+        namesakes = by_name.setdefault(name, [])
+        first = next((other for other in namesakes if _is_same(line, other)), None) if name else None
         if first is not None:
             yield Finding(code=Code.DUPLICATE, at=first.at, other=line.at)
-        if len(known) < _MOST_NAMESAKES:
-            known.append(line)
+        if len(namesakes) < _MOST_NAMESAKES:
+            namesakes.append(line)
         if line.email is None:
             continue
         holder = by_email.setdefault(line.email, line)
@@ -64,25 +64,27 @@ def pairs(lines: Sequence[StaffLine]) -> Iterator[Finding]:
             yield Finding(code=code, at=holder.at, other=line.at)
 
 
-def _is_slip(one: str, other: str) -> bool:
-    """Tell whether two names of one address differ by a single letter, as by a slip of the pen."""
-    alike = sum(block.size for block in SequenceMatcher(None, one, other, autojunk=False).get_matching_blocks())
-    return max(len(one), len(other)) - alike <= 1
+def _is_slip(name: str, other_name: str) -> bool:
+    """Return whether two names with the same email address differ by only one character."""
+    matching_length = sum(
+        block.size for block in SequenceMatcher(None, name, other_name, autojunk=False).get_matching_blocks()
+    )
+    return max(len(name), len(other_name)) - matching_length <= 1
 
 
-def _is_same(one: StaffLine, other: StaffLine) -> bool:
-    """Tell whether two lines of one name are one person in one position at one time."""
-    told = ((one.email, other.email), (one.position, other.position), (one.unit, other.unit))
-    if any(first and second and canonical(first) != canonical(second) for first, second in told):
+def _is_same(line: StaffLine, other: StaffLine) -> bool:
+    """Return whether two lines with the same name describe one person in one position at the same time."""
+    field_pairs = ((line.email, other.email), (line.position, other.position), (line.unit, other.unit))
+    if any(first and second and canonical(first) != canonical(second) for first, second in field_pairs):
         return False
-    return (one.start or dt.date.min) <= (other.end or dt.date.max) and (other.start or dt.date.min) <= (
-        one.end or dt.date.max
+    return (line.start or dt.date.min) <= (other.end or dt.date.max) and (other.start or dt.date.min) <= (
+        line.end or dt.date.max
     )
 
 
 @dataclass(frozen=True, slots=True)
 class StaffList:
-    """What a file says of people."""
+    """The lines that were read from a staff file, with the findings about them."""
 
     lines: Sequence[StaffLine]
     findings: Sequence[Finding]
@@ -94,12 +96,12 @@ def read_staff(content: bytes | Opened, *, province: str, name: str = "", choice
 
     Args:
         content: The file.
-        province: Whose list it is: `TH-52`.
-        name: Of the file, for the words of a refusal.
+        province: The province that the list is about, such as `TH-52`.
+        name: The file's name, for error messages.
         choices: The user's corrections to the interpretation.
 
     Raises:
-        FileUnreadable: It is no such list; `reason` says why.
+        FileUnreadable: The file is not a staff list. The error's `reason` says why.
     """
     reading = interpret(content, choices, partial(_read, province=province, name=name))
     return StaffList(reading.lines, reading.findings, reading.interpretation)
@@ -111,13 +113,13 @@ def mask_staff(opened: Opened) -> Opened:
 
 
 def _holds_rejected_rows(table: Table) -> bool:
-    """Such a table keeps the running numbers of the original list, so gaps are expected."""
+    """Return whether a table holds rejected rows. These keep their original numbers, so gaps are expected."""
     return any(column.heading in REASON_HEADINGS.values() for column in table.columns)
 
 
 def _tables_of(sheet: Sheet) -> list[Table]:
-    found = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [by_content(sheet)])
-    return [*map(with_inferred_columns, found)]
+    tables = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [by_content(sheet)])
+    return [*map(with_inferred_columns, tables)]
 
 
 _KIND: Final = TableKind(field_of=field_of, is_enough=is_enough, detect=_tables_of, fields=FIELDS, required=NAME)
@@ -128,12 +130,12 @@ def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str)
     findings: list[Finding] = []
     tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
     for sheet, tally in zip(opened.sheets, tallies, strict=True):
-        tables = [without_chosen_numbers(one) for one in sheet_tables(sheet, interpreter, _KIND)]
+        tables = [without_chosen_numbers(table) for table in sheet_tables(sheet, interpreter, _KIND)]
         for table in tables:
             reader = PeopleReader(table, tally)
             lines += reader.lines()
             findings += reader.findings
-        tally.check([one for one in tables if not _holds_rejected_rows(one)], _COUNTED)
+        tally.check([table for table in tables if not _holds_rejected_rows(table)], _COUNTED)
     check_grand_totals(interpreter, tallies)
     if not lines:
         raise no_table("people", [], name=name, province=province)

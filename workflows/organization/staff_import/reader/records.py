@@ -1,4 +1,4 @@
-"""What a list says of one person in one position."""
+"""The record that the staff reader produces for each person and position."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ class StaffLine:
 
     at: Place
     title: str | None
-    """In full: นาย, นางสาว, ว่าที่ร้อยตรี, ดร.; None where the list gives none."""
+    """The personal title in full, such as นาย, นางสาว, ว่าที่ร้อยตรี or ดร. None if the list gives none."""
     name: str
-    """First and last name, without the title; empty where the list has none (then a finding says so)."""
+    """The first and last name, without the title. If the list has none, it is empty and a finding says so."""
     position: str | None
     unit: str | None
     email: str | None
-    """In small letters."""
+    """The email address in lower case."""
     start: dt.date | None
     end: dt.date | None
-    """The last day; None: still there."""
+    """The last day, or None if the person is still in the position."""
     cells: Mapping[str, str]
-    """The line as typed, by heading, for giving it back; without hidden columns and numbers of persons."""
+    """The cells as typed, by heading, for returning a rejected row. Hidden columns and personal numbers are omitted."""
     told: Mapping[str, str] = field(default_factory=dict)
-    """`from` and `to` as precisely as the list tells them: 2023-10 where it gives no day."""
+    """The `from` and `to` dates with the precision that the list gives, such as 2023-10 without a day."""

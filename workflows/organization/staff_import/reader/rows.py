@@ -1,7 +1,7 @@
 """Reads the people of one staff list, row by row.
 
-The reader tells people from headings and totals, and joins a record that is typed over several rows, as on a printed
-page.
+The reader distinguishes people from headings and totals. It also joins a record that is typed over several rows, as on
+a printed page.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ _UNFINISHED: Final = ("และ", "หรือ", "-", "–", "ถึง", "@")
 
 _QUOTED: Final = 80
 _OFTEN: Final = 0.25
-"""Where so many people have no office, it stands once, above them."""
+"""If at least this share of rows has no office, each office is assumed to be typed once, above its staff."""
 
 Said = Mapping[str, Value]
 """The cells of a row by field."""
@@ -60,42 +60,50 @@ _COUNT: Final = re.compile(r"[\d,.\s()%-]*(?:คน|ราย|อัตรา|�
 
 
 class PeopleReader:
-    """Gathers lines and findings of one list."""
+    """Reads the lines of one table, and collects the findings about them."""
 
     def __init__(self, table: Table, tally: RowTally) -> None:
-        dates = [at for field in (heads.START, heads.END, heads.PERIOD) for at in table.of_field(field)]
-        table = with_restored_dates(table, dates, tally.interpreter)
+        date_columns = [index for field in (heads.START, heads.END, heads.PERIOD) for index in table.of_field(field)]
+        table = with_restored_dates(table, date_columns, tally.interpreter)
         left_out, findings = columns_left_out(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
         self._table, self._sheet = table, table.sheet
         self._tally = tally
-        self._fields = {one.field: table.of_field(one.field) for one in table.columns if one.field in heads.HEADINGS}
-        self._field_at = {at: field for field, columns in self._fields.items() for at in columns}
-        self._ticks = {field: found for tick, field in heads.TICKED.items() if (found := table.of_field(tick))}
-        self._names = {at for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for at in self._at(field)}
+        self._fields = {
+            column.field: table.of_field(column.field) for column in table.columns if column.field in heads.HEADINGS
+        }
+        self._field_at = {index: field for field, columns in self._fields.items() for index in columns}
+        self._ticks = {
+            field: tick_columns for tick, field in heads.TICKED.items() if (tick_columns := table.of_field(tick))
+        }
+        self._names = {index for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for index in self._at(field)}
         self._headings = {column.at: column.heading for column in table.columns}
         for field, columns in self._fields.items():
-            mute = (at for at in columns if heads.field_of(plain_heading(self._headings.get(at, ""))) != field)
-            self._headings |= dict.fromkeys(mute, heads.HEADINGS[field])
+            unclear_columns = (
+                index for index in columns if heads.field_of(plain_heading(self._headings.get(index, ""))) != field
+            )
+            self._headings |= dict.fromkeys(unclear_columns, heads.HEADINGS[field])
         self._filled = filled_down(table.sheet)
         self._dittos = Dittos()
         # Positions, offices and dates repeat in most rows.
         self._tidy, self._read_date, self._with_level = cache(tidy), cache(read_cell), cache(with_level)
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_of_all()
-        self._month_first = {self._field_at[at] for at in month_first_columns(table, dates, tally.interpreter)}
+        self._month_first = {
+            self._field_at[index] for index in month_first_columns(table, date_columns, tally.interpreter)
+        }
 
     def lines(self) -> list[StaffLine]:
-        """Return the people."""
+        """Return a line for each person and position in the table."""
         lines: list[StaffLine] = []
         for record in self._records():
             if isinstance(record, str):
                 self._office = record
-            elif found := list(self._lines_of(record, self._said(record), lines)):
-                is_same_person = bool(lines) and lines[-1].name == found[0].name
-                self._tally.count(record, len(found), distinct=len(found) - is_same_person)
-                lines += found
+            elif record_lines := list(self._lines_of(record, self._said(record), lines)):
+                is_same_person = bool(lines) and lines[-1].name == record_lines[0].name
+                self._tally.count(record, len(record_lines), distinct=len(record_lines) - is_same_person)
+                lines += record_lines
             else:
                 self._tally.reject(record)
         return [self._standing_alone(line) for line in self._with_sheet_office(self._with_offices(lines))]
@@ -117,16 +125,24 @@ class PeopleReader:
         is_signed, next_number, hidden = False, 0, self._sheet.hidden_columns
         for row in self._table.rows:
             texts = {
-                at: text for at, one in enumerate(row.values) if at not in hidden and (text := self._tidy(shown(one)))
+                index: text
+                for index, cell in enumerate(row.values)
+                if index not in hidden and (text := self._tidy(shown(cell)))
             }
-            told, heading = list(texts.values()), None
-            is_signed = is_signature(told, is_signed=is_signed) or (is_signer(told) and self._names.isdisjoint(texts))
-            if told and is_total(told):
+            cell_texts, heading = list(texts.values()), None
+            is_signed = is_signature(cell_texts, is_signed=is_signed) or (
+                is_signer(cell_texts) and self._names.isdisjoint(texts)
+            )
+            if cell_texts and is_total(cell_texts):
                 role = RowRole.TOTAL
-            elif is_signed or is_note(told) or all(at in self._at(heads.NUMBER) and counts(texts[at]) for at in texts):
+            elif (
+                is_signed
+                or is_note(cell_texts)
+                or all(index in self._at(heads.NUMBER) and counts(texts[index]) for index in texts)
+            ):
                 role = RowRole.NOTE
-            elif row.number == next_number and (whole := self._joined(records[-1], row, texts)):
-                records[-1] = whole
+            elif row.number == next_number and (joined_row := self._joined(records[-1], row, texts)):
+                records[-1] = joined_row
                 next_number += 1
                 continue
             else:
@@ -137,108 +153,125 @@ class PeopleReader:
                 records.append(row)
                 next_number = row.number + 1
             elif role is RowRole.HEADING:
-                heading = heading or " ".join(told)
+                heading = heading or " ".join(cell_texts)
                 if (is_office(heading) or not self._at(heads.UNIT)) and (office := heading_office(heading)):
                     records.append(self._without_numbers(Place(self._sheet.name, row.number), "unit", office))
         return records
 
     def _heading(self, row: Row, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
+        """Return a row's text if the row is a group heading, rather than another position of the person above."""
         heading = group_heading(texts, self._names, self._at(heads.NUMBER))
-        if heading is None or any((row.number, at) in self._filled for at in self._names):
+        if heading is None or any((row.number, index) in self._filled for index in self._names):
             return None
-        is_position = follows_person and any(at and at in texts for at in self._at(heads.POSITION))
+        is_position = follows_person and any(index and index in texts for index in self._at(heads.POSITION))
         return None if is_position and not (is_office(heading) or names_staff_category(heading)) else heading
 
     def _joined(self, above: Row | str, row: Row, texts: Mapping[int, str]) -> Row | None:
-        number = next(iter(self._at(heads.NUMBER)), None)
-        if isinstance(above, str) or number in texts:
+        """Return the previous record extended by this row, or None if the row does not continue it."""
+        number_column = next(iter(self._at(heads.NUMBER)), None)
+        if isinstance(above, str) or number_column in texts:
             return None
-        whole = joined(above, row, texts, self._field_at)
-        if whole is None or not self._tally.may_join(row, number):
+        joined_row = joined(above, row, texts, self._field_at)
+        if joined_row is None or not self._tally.may_join(row, number_column):
             return None
         self._tally.assign(row, RowRole.DATA)
         at, other = (Place(self._sheet.name, one.number) for one in (row, above))
         self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
-        return whole
+        return joined_row
 
     def _at(self, field: str) -> Sequence[int]:
         return self._fields.get(field, ())
 
     def _office_of_all(self) -> str | None:
-        """Return the office of a list that names it in its title or on its sheet alone."""
+        """Return the office of a list that names it only in its title or sheet name."""
         if self._has_office_column():
             return None
         named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
         return decide_context(self._tally.interpreter, self._table, heads.UNIT, next(named, None)) or None
 
     def _said(self, row: Row) -> Said:
-        """Return what a row says by field: in its own cells, in merged ones, or by a sign for `as above`."""
-        said: dict[str, Value] = {}
+        """Return a row's values by field, resolving merged cells and ditto marks."""
+        row_values: dict[str, Value] = {}
         for field, columns in self._fields.items():
-            for at in columns:
-                value = self._resolved[at] = self._meant(row, at)
+            for index in columns:
+                value = self._resolved[index] = self._meant(row, index)
                 if isinstance(value, str) and value in ERRORS:
                     if field == heads.NUMBER:
-                        continue  # of the line: nobody needs it
+                        continue  # The running number is not needed.
                     place = Place(self._sheet.name, row.number)
                     self.findings.append(
                         Finding(code=Code.UNREADABLE, at=place, field=heads.TOLD_AS.get(field, field), text=value)
                     )
-                elif value is not None and (at in self._names or not is_dash(value)):
-                    said.setdefault(field, value)
+                elif value is not None and (index in self._names or not is_dash(value)):
+                    row_values.setdefault(field, value)
         for field, columns in self._ticks.items():
-            answers = ticked({self._headings[at]: shown(self._meant(row, at)) for at in columns})
+            answers = ticked({self._headings[index]: shown(self._meant(row, index)) for index in columns})
             if len(answers) > 1:
                 self.findings.append(several_answers(Place(self._sheet.name, row.number), field, answers))
             elif answers:
-                said.setdefault(field, answers[0])
-        return said
+                row_values.setdefault(field, answers[0])
+        return row_values
 
-    def _meant(self, row: Row, at: int) -> Value:
-        own = self._own(row, at)
-        value = self._dittos.resolve(at, self._filled.get((row.number, at)) if own is None else own)
+    def _meant(self, row: Row, index: int) -> Value:
+        typed_value = self._own(row, index)
+        value = self._dittos.resolve(
+            index, self._filled.get((row.number, index)) if typed_value is None else typed_value
+        )
         return None if is_ditto(value) else value
 
-    def _lines_of(self, row: Row, said: Said, before: Sequence[StaffLine]) -> Iterator[StaffLine]:
-        """Yield the people of a row: mostly one, and none where a position is vacant."""
+    def _lines_of(self, row: Row, row_values: Said, earlier_lines: Sequence[StaffLine]) -> Iterator[StaffLine]:
+        """Yield the people in a row. There is usually one, and none if the position is vacant."""
         at = Place(self._sheet.name, row.number)
-        name = " ".join(shown(said[field]) for field in (heads.NAME, heads.FIRST, heads.LAST) if said.get(field))
-        name = name or shown(said.get(heads.NAME_POSITION))
+        name = " ".join(
+            shown(row_values[field]) for field in (heads.NAME, heads.FIRST, heads.LAST) if row_values.get(field)
+        )
+        name = name or shown(row_values.get(heads.NAME_POSITION))
         if is_title(name):
             self.findings.append(Finding(code=Code.MISSING, at=at, field="name"))
-            yield self._line(row, at, "", said)
+            yield self._line(row, at, "", row_values)
         elif name and not is_vacant(name):
             people = people_in(name)
             for number, person in enumerate(people):
-                yield self._line(row, at, person, _of_person(said, number, len(people)))
-        elif said.get(heads.EMAIL) and find_addresses(shown(said[heads.EMAIL])):
+                yield self._line(row, at, person, _of_person(row_values, number, len(people)))
+        elif row_values.get(heads.EMAIL) and find_addresses(shown(row_values[heads.EMAIL])):
             self.findings.append(Finding(code=Code.MISSING, at=at, field="name"))
-            yield self._line(row, at, "", said)
-        elif not name and before and self._at(heads.NUMBER) and not said.get(heads.NUMBER) and said.get(heads.POSITION):
-            again = self._line(row, at, "", said)  # the next position of the same person
-            yield replace(again, title=before[-1].title, name=before[-1].name, email=before[-1].email)
-        elif said.get(heads.POSITION):
-            self.findings.append(Finding(code=Code.VACANT, at=at, text=tidy(shown(said[heads.POSITION]))))
+            yield self._line(row, at, "", row_values)
+        elif (
+            not name
+            and earlier_lines
+            and self._at(heads.NUMBER)
+            and not row_values.get(heads.NUMBER)
+            and row_values.get(heads.POSITION)
+        ):
+            further_position = self._line(row, at, "", row_values)  # the next position of the same person
+            yield replace(
+                further_position,
+                title=earlier_lines[-1].title,
+                name=earlier_lines[-1].name,
+                email=earlier_lines[-1].email,
+            )
+        elif row_values.get(heads.POSITION):
+            self.findings.append(Finding(code=Code.VACANT, at=at, text=tidy(shown(row_values[heads.POSITION]))))
         else:
             text = shortened(" ".join(filter(None, self._cells(row).values())), _QUOTED)
             self.findings.append(Finding(code=Code.ROW_UNUSED, at=at, text=text))
 
-    def _line(self, row: Row, at: Place, name: str, said: Said) -> StaffLine:
-        position, unit = said.get(heads.POSITION), said.get(heads.UNIT) or said.get(heads.GROUP)
-        if heads.NAME_POSITION in said or (position is None and not self._at(heads.POSITION)):
-            name, behind = split_position(name)
-            position = position or behind
-        if heads.POSITION_UNIT in said:
-            position, unit = split_office(shown(said[heads.POSITION_UNIT]))
-        title, plain = split_name(self._without_numbers(at, "name", without_stray_quote(name)))
-        start, end = self._period(at, said)
+    def _line(self, row: Row, at: Place, name: str, row_values: Said) -> StaffLine:
+        position, unit = row_values.get(heads.POSITION), row_values.get(heads.UNIT) or row_values.get(heads.GROUP)
+        if heads.NAME_POSITION in row_values or (position is None and not self._at(heads.POSITION)):
+            name, trailing_position = split_position(name)
+            position = position or trailing_position
+        if heads.POSITION_UNIT in row_values:
+            position, unit = split_office(shown(row_values[heads.POSITION_UNIT]))
+        title, untitled_name = split_name(self._without_numbers(at, "name", without_stray_quote(name)))
+        start, end = self._period(at, row_values)
         return StaffLine(
             at=at,
-            title=full_title(shown(said[heads.TITLE])) if said.get(heads.TITLE) else title,
-            name=plain,
-            position=self._position(at, shown(position), shown(said.get(heads.LEVEL))),
+            title=full_title(shown(row_values[heads.TITLE])) if row_values.get(heads.TITLE) else title,
+            name=untitled_name,
+            position=self._position(at, shown(position), shown(row_values.get(heads.LEVEL))),
             unit=self._without_numbers(at, "unit", shown(unit)) or self._office,
-            email=self._email(at, said.get(heads.EMAIL)),
+            email=self._email(at, row_values.get(heads.EMAIL)),
             start=start.first if start else None,
             end=end.last if end else None,
             cells=self._cells(row),
@@ -249,12 +282,12 @@ class PeopleReader:
         return self._with_level(self._without_numbers(at, "position", text), level) or None
 
     def _without_numbers(self, at: Place, field: str, text: str) -> str:
-        """Return a text in one line; a telephone number in it is told of and left out."""
-        found = find_number(text)
-        if found is None:
+        """Return a text on one line. A personal number in it, such as a phone number, is reported and removed."""
+        personal_number = find_number(text)
+        if personal_number is None:
             return self._tidy(text)
-        self.findings.append(Finding(code=Code.PERSONAL_DATA, at=at, field=field, kind=found[0]))
-        return without_number(text, found[1])
+        self.findings.append(Finding(code=Code.PERSONAL_DATA, at=at, field=field, kind=personal_number[0]))
+        return without_number(text, personal_number[1])
 
     def _email(self, at: Place, value: Value) -> str | None:
         addresses = find_addresses(shown(value))
@@ -262,15 +295,15 @@ class PeopleReader:
             self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="email", text=mask_numbers(shown(value))))
         return addresses[0] if addresses else None
 
-    def _period(self, at: Place, said: Said) -> tuple[ToldDate | None, ToldDate | None]:
-        start = self._date(at, "from", said.get(heads.START))
-        end = self._date(at, "to", said.get(heads.END))
-        period = said.get(heads.PERIOD)
+    def _period(self, at: Place, row_values: Said) -> tuple[ToldDate | None, ToldDate | None]:
+        start = self._date(at, "from", row_values.get(heads.START))
+        end = self._date(at, "to", row_values.get(heads.END))
+        period = row_values.get(heads.PERIOD)
         if start is None and end is None and not is_open(period):
-            found = read_period(period, month_first=heads.PERIOD in self._month_first)
-            if found is None:
+            dates = read_period(period, month_first=heads.PERIOD in self._month_first)
+            if dates is None:
                 self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="from", text=shown(period)))
-            start, end = found or (None, None)
+            start, end = dates or (None, None)
         if start and end and end.last < start.first:
             self.findings.append(Finding(code=Code.PERIOD_REVERSED, at=at))
         return start, end
@@ -282,16 +315,17 @@ class PeopleReader:
         return date
 
     def _cells(self, row: Row) -> Mapping[str, str]:
+        """Return a row's cells by heading, with personal numbers masked and excluded columns omitted."""
         cells: dict[str, str] = {}
-        for at in range(max(len(row.values), *(at + 1 for at in self._headings))):
-            value = self._resolved.get(at, row.values[at] if at < len(row.values) else None)
-            if at not in self._left_out and (at in self._headings or value is not None):
-                heading = self._headings.get(at) or letters(at)
-                cells[f"{heading} ({letters(at)})" if heading in cells else heading] = mask_numbers(shown(value))
+        for index in range(max(len(row.values), *(index + 1 for index in self._headings))):
+            value = self._resolved.get(index, row.values[index] if index < len(row.values) else None)
+            if index not in self._left_out and (index in self._headings or value is not None):
+                heading = self._headings.get(index) or letters(index)
+                cells[f"{heading} ({letters(index)})" if heading in cells else heading] = mask_numbers(shown(value))
         return cells
 
     def _standing_alone(self, line: StaffLine) -> StaffLine:
-        """Write into the cells of a line what it has from rows above it: given back, it has none."""
+        """Copy the values that a line inherits from rows above into its cells, so that it is complete if rejected."""
         cells = dict(line.cells)
         name = f"{line.title or ''}{line.name}" if line.name else ""
         for fields, text in (
@@ -299,21 +333,21 @@ class PeopleReader:
             ((heads.NAME, heads.FIRST, heads.NAME_POSITION), name),
             ((heads.EMAIL,), line.email),
         ):
-            headings = [self._headings[at] for field in fields for at in self._at(field)]
+            headings = [self._headings[index] for field in fields for index in self._at(field)]
             if text and not any(cells.get(heading) for heading in headings):
                 cells[next(iter(headings), heads.HEADINGS[fields[0]])] = text
         return replace(line, cells=cells) if cells != line.cells else line
 
     def _with_offices(self, lines: Sequence[StaffLine]) -> list[StaffLine]:
-        """Return the lines with offices that stand once, above several people, also where nothing is merged."""
+        """Fill down offices that are typed once above several people, even if the cells are not merged."""
         if heads.UNIT in self._ticks:
             return list(lines)
         typed = [
-            next((shown(self._own(row, at)) for at in self._at(heads.UNIT) if self._own(row, at)), None)
+            next((shown(self._own(row, index)) for index in self._at(heads.UNIT) if self._own(row, index)), None)
             for row in self._table.rows
         ]
-        again = any(one is not None and one == other for one, other in pairwise(typed))
-        if again or not lines or lines[0].unit is None or typed.count(None) < _OFTEN * len(typed):
+        repeats_office = any(office is not None and office == next_office for office, next_office in pairwise(typed))
+        if repeats_office or not lines or lines[0].unit is None or typed.count(None) < _OFTEN * len(typed):
             return list(lines)
         filled: list[StaffLine] = []
         for line in lines:
@@ -321,17 +355,17 @@ class PeopleReader:
         return filled
 
     @staticmethod
-    def _own(row: Row, at: int) -> Value:
-        value = row.values[at] if at < len(row.values) else None
+    def _own(row: Row, index: int) -> Value:
+        value = row.values[index] if index < len(row.values) else None
         return None if isinstance(value, str) and not value.strip() else value
 
 
-def _of_person(said: Said, number: int, count: int) -> Said:
-    """Return what a row says of one of several people, whose cells have as many lines as there are people."""
+def _of_person(row_values: Said, number: int, count: int) -> Said:
+    """Return one person's values from a row of several people. A cell with one text line per person is split."""
     if count == 1:
-        return said
-    lines = {field: [line for line in shown(value).splitlines() if line.strip()] for field, value in said.items()}
-    return {field: lines[field][number] if len(lines[field]) == count else value for field, value in said.items()}
+        return row_values
+    lines = {field: [line for line in shown(value).splitlines() if line.strip()] for field, value in row_values.items()}
+    return {field: lines[field][number] if len(lines[field]) == count else value for field, value in row_values.items()}
 
 
 def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, str]) -> Row | None:
@@ -339,26 +373,31 @@ def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, 
     values = [*above.values, *[None] * (len(row.values) - len(above.values))]
     if any(names_staff_category(text) for text in texts.values()):
         return None
-    is_numbered = any(field == heads.NUMBER and at < len(values) and values[at] for at, field in fields.items())
-    for at, text in texts.items():
-        before, field = shown(values[at]).strip(), fields.get(at)
+    is_numbered = any(
+        field == heads.NUMBER and index < len(values) and values[index] for index, field in fields.items()
+    )
+    for index, text in texts.items():
+        before, field = shown(values[index]).strip(), fields.get(index)
         if is_ditto(text) or is_ditto(before) or field in {heads.NUMBER, heads.TITLE, heads.FIRST}:
             return None
         if field in {heads.NAME, heads.NAME_POSITION}:
             has_position = {heads.POSITION, heads.POSITION_UNIT}.isdisjoint(fields.values())
             separator = _name_separator(before, text, is_numbered=is_numbered, has_position=has_position)
         elif not before:
-            separator = None if len(texts) == 1 and (is_office(text) or at == 0) else ""
+            separator = None if len(texts) == 1 and (is_office(text) or index == 0) else ""
         else:
             separator = _separator(field, before, text, is_numbered=is_numbered)
         if separator is None:
             return None
-        values[at] = f"{before}{separator}{text}" if before else row.values[at]
+        values[index] = f"{before}{separator}{text}" if before else row.values[index]
     return Row(above.number, values)
 
 
 def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: bool) -> str | None:
-    """A name is continued by a missing surname, or by the position if that has no column of its own."""
+    """Return the separator with which `text` continues a name, or None if it does not.
+
+    A name is continued by a missing surname, or by the position if that has no column of its own.
+    """
     title, name = split_name(text)
     if not before or is_vacant(before) or is_vacant(text) or is_office(text) or (title and " " in name):
         return None
@@ -372,48 +411,51 @@ def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: 
 
 
 def _separator(field: str | None, before: str, text: str, *, is_numbered: bool) -> str | None:
-    is_rest = before.endswith(_UNFINISHED) or _REST.match(text) is not None
-    if field == heads.POSITION_UNIT and not is_rest and is_office(text):
+    """Return the separator with which `text` continues the cell above, or None if it does not."""
+    is_continuation = before.endswith(_UNFINISHED) or _REST.match(text) is not None
+    if field == heads.POSITION_UNIT and not is_continuation and is_office(text):
         return None if "\n" in before else "\n"
     if field in {heads.POSITION, heads.POSITION_UNIT, heads.LEVEL}:
         is_another = heads.POST.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
-        return "" if is_rest or (is_numbered and not is_another) else None
+        return "" if is_continuation or (is_numbered and not is_another) else None
     if field in {heads.UNIT, heads.GROUP}:
-        return "" if is_rest or (is_numbered and not is_office(text)) else None
+        return "" if is_continuation or (is_numbered and not is_office(text)) else None
     if field is None:
         return " " if is_numbered else None
-    return " " if is_rest or text.startswith(_UNFINISHED) else None
+    return " " if is_continuation or text.startswith(_UNFINISHED) else None
 
 
 def is_total(texts: Sequence[str]) -> bool:
-    """Tell whether a row counts people: `รวม 45 คน`."""
-    found = TOTAL.fullmatch(canonical(texts[0]))
-    if found is None or any(_COUNT.fullmatch(canonical(text)) is None for text in texts[1:]):
+    """Return whether a row is a total of people, such as `รวม 45 คน`."""
+    match = TOTAL.fullmatch(canonical(texts[0]))
+    if match is None or any(_COUNT.fullmatch(canonical(text)) is None for text in texts[1:]):
         return False
-    of = found["of"]
-    return of is None or _ALL.match(of) is not None or is_office(of)
+    subject = match["of"]
+    return subject is None or _ALL.match(subject) is not None or is_office(subject)
 
 
 def names_staff_category(text: str) -> bool:
-    """Tell whether a text names a category of staff, as group headings do."""
+    """Return whether a text names a category of staff, as group headings do."""
     return text.startswith(("ข้าราชการ", "พนักงานราชการ", "ลูกจ้าง", "ประเภท"))
 
 
 def is_signer(texts: Sequence[str]) -> bool:
-    """Tell whether a row is only the bracketed name below a signature."""
+    """Return whether a row is only the bracketed name below a signature."""
     if len(texts) != 1 or texts[0][0] + texts[0][-1] != "()":
         return False
     title, name = split_title(texts[0][1:-1])
     return title is not None and " " in name
 
 
-def group_heading(texts: Mapping[int, str], names: Collection[int], numbers: Collection[int]) -> str | None:
-    """Return the heading of a group: one text alone in its row, perhaps beside a number, that names no person."""
-    words = [(at, text) for at, text in texts.items() if at not in numbers or len(texts) == 1]
-    if len(words) != 1 or not any(map(str.isalpha, words[0][1])):
+def group_heading(
+    texts: Mapping[int, str], name_columns: Collection[int], number_columns: Collection[int]
+) -> str | None:
+    """Return a row's text if it is a group heading: a single text, perhaps beside a number, that names no person."""
+    cells = [(index, text) for index, text in texts.items() if index not in number_columns or len(texts) == 1]
+    if len(cells) != 1 or not any(map(str.isalpha, cells[0][1])):
         return None
-    ((at, text),) = words
-    if at not in names:
+    ((index, text),) = cells
+    if index not in name_columns:
         return text if len(texts) == 1 else None
     is_person = split_title(text)[0] is not None or (" " in text and heading_office(text) is not None)
     return None if is_person and not is_office(text) else text
