@@ -86,8 +86,11 @@ _NAMED: Final = re.compile(r"\w+@[\w-]+")
 
 def role_at_level(expression: str) -> str:
     """Return the role in an `AT_LEVEL` expression that names the role's own level, or else an empty string."""
-    found = _AT_LEVEL.fullmatch(expression.strip())
-    return role.code if found and (role := find_role(found[2])) and role.level == found[1] else ""
+    match = _AT_LEVEL.fullmatch(expression.strip())
+    if not match:
+        return ""
+    role = find_role(match[2])
+    return role.code if role and role.level == match[1] else ""
 
 
 def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
@@ -155,8 +158,9 @@ def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> s
     If `scope` is not an ad-hoc sub-process, for example because the sub-process has ended, all ad-hoc sub-processes of
     the diagram count.
     """
-    every = [one.id for one in process.elements.values() if one.kind is ElementKind.AD_HOC_SUB_PROCESS]
-    tasks = (task for one in ([scope] if scope in every else every) for task in _tasks_in(process, one))
+    ad_hoc_ids = [element.id for element in process.elements.values() if element.kind is ElementKind.AD_HOC_SUB_PROCESS]
+    scope_ids = [scope] if scope in ad_hoc_ids else ad_hoc_ids
+    tasks = (task for scope_id in scope_ids for task in _tasks_in(process, scope_id))
     return {position for task in tasks for position in _positions(task, variables)}
 
 
@@ -178,12 +182,13 @@ def _tasks_in(process: Process, scope: str) -> Iterator[Element]:
 
 def _positions(task: Element, variables: Mapping[str, object]) -> set[str]:
     """Return the positions that a task names: literally, as a role at a variable's unit, or in a variable."""
-    text = _groups(task)
-    held = variables.get(text.strip())
+    expression = _groups(task)
+    variable_value = variables.get(expression.strip())
+    candidates = variable_value if isinstance(variable_value, list) else [variable_value]
     return {
-        *_NAMED.findall(text),
-        *(group(role, str(variables.get(value))) for role, value in _AT_VALUE.findall(text)),
-        *(one for one in (held if isinstance(held, list) else [held]) if isinstance(one, str)),
+        *_NAMED.findall(expression),
+        *(group(role, str(variables.get(variable))) for role, variable in _AT_VALUE.findall(expression)),
+        *(candidate for candidate in candidates if isinstance(candidate, str)),
     }
 
 

@@ -314,7 +314,8 @@ class Authority:
 
         Auditors may, as may people who appoint to the position or have it in any of their capacities.
         """
-        may_appoint_to, acts_as_auditor = self.staffing(session, actor, at), self.audits(session, actor, at)
+        may_appoint_to = self.staffing(session, actor, at)
+        acts_as_auditor = self.audits(session, actor, at)
         own_positions = self._directory.groups_of(session, Actor(actor.id), at)
         return lambda position: acts_as_auditor or position in own_positions or may_appoint_to(position)
 

@@ -53,15 +53,15 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
         UnitKind.CLUSTER: clusters(),
         UnitKind.REGION: regions(),
     }
-    kind, own = kinds_of(process)[UNIT], {split_group(one)[1] for one in groups}
-    return [
-        area
-        for area in (areas_by_kind[kind] if kind else (NATION,))
-        if any(
-            may_start(groups, process, {UNIT: area, OFFICE: office})
-            for office in (None, *(one for one in own if province_of(one) == area))
-        )
-    ]
+    kind = kinds_of(process)[UNIT]
+    own_units = {split_group(position)[1] for position in groups}
+
+    def may_start_in(area: str) -> bool:
+        offices = [unit for unit in own_units if province_of(unit) == area]
+        return any(may_start(groups, process, {UNIT: area, OFFICE: office}) for office in (None, *offices))
+
+    areas: Collection[str] = areas_by_kind[kind] if kind else (NATION,)
+    return [area for area in areas if may_start_in(area)]
 
 
 def starters_area(process: Process, groups: Collection[str]) -> str:

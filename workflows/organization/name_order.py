@@ -14,7 +14,10 @@ _VOWEL_FIRST: Final = re.compile("([เแโใไ])([ก-ฮ])")
 _MARKS: Final = "็่้๊๋์"
 """Diacritics that affect the order only of names that are otherwise identical."""
 
-_SPACE, _DIGITS, _LATIN, _THAI = 0x01, 0x02, 0x10, 0x30
+_SPACE = 0x01
+_DIGITS = 0x02
+_LATIN = 0x10
+_THAI = 0x30
 _LAST_THAI: Final = 0x5B
 _LONGEST: Final = 100  # A database index limits the length of its keys.
 
@@ -25,7 +28,8 @@ def name_order(name: str) -> str:
 
     The key contains only 0 to 9 and a to f, which every database sorts alike in any locale.
     """
-    sortable_name = _VOWEL_FIRST.sub(r"\2\1", fold(split_title(" ".join(name.split()))[1]))[:_LONGEST]
+    untitled_name = split_title(" ".join(name.split()))[1]
+    sortable_name = _VOWEL_FIRST.sub(r"\2\1", fold(untitled_name))[:_LONGEST]
     letters: list[str] = []
     marks: list[str] = []
     for character in sortable_name:

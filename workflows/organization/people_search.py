@@ -206,7 +206,13 @@ def _order(words: Sequence[Word], tiers: Sequence[Collection[str]]) -> Callable[
 
 def _read(connection: Connection, ids: Collection[str], among: Among, at: dt.datetime) -> list[Candidate]:
     candidates = (
-        Candidate(row["id"], row["name"], row["email"] or "", row["left_at"], row["name_order"])
+        Candidate(
+            person=row["id"],
+            name=row["name"],
+            email=row["email"] or "",
+            left_at=row["left_at"],
+            order=row["name_order"],
+        )
         for row in _PERSONS.rows(connection, ids)
     )
     return [candidate for candidate in candidates if among.left or candidate.left_at is None or candidate.left_at > at]
@@ -276,8 +282,12 @@ def _near(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[Ne
         "areas": among.areas,
     }
     likely = tuple(name for name in ("persons", "positions", "acted", "units") if values[name])
-    asked = [likely] * bool(likely) + [("areas", "inside")] * bool(among.areas)
-    return [_question(names, left=left) for names in asked], {**values, "at": at}
+    tiers: list[tuple[str, ...]] = []
+    if likely:
+        tiers.append(likely)
+    if among.areas:
+        tiers.append(("areas", "inside"))
+    return [_question(criteria, left=left) for criteria in tiers], {**values, "at": at}
 
 
 @cache
@@ -343,11 +353,11 @@ def _ways(word: Word, roles: tuple[Role, ...]) -> Ways:
     for code, title_prefix, title_text in _titles(roles):
         if has_words([word], title_text):
             forms.append((code,))
-        forms += [
-            (code, *((rest,) if len(rest) >= PART else ()))
-            for start in range(len(title_prefix) - PART + 1)
-            if word[0].startswith(title_prefix[start:]) and (rest := word[0][len(title_prefix) - start :])
-        ]
+        # The word may begin in the role's title and continue into the unit's name.
+        for start in range(len(title_prefix) - PART + 1):
+            unit_part = word[0][len(title_prefix) - start :]
+            if word[0].startswith(title_prefix[start:]) and unit_part:
+                forms.append((code, unit_part) if len(unit_part) >= PART else (code,))
     return tuple(dict.fromkeys(forms))
 
 

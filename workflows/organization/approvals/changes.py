@@ -56,7 +56,8 @@ class Outcome(Generic[Result]):
 class _Changes(Queue[ChangeRequest]):
     """The queue of change requests, which administrators answer."""
 
-    table, prefix = ChangeRequest, "act"
+    table = ChangeRequest
+    prefix = "act"
 
     @override
     def facts(self, _uow: UnitOfWork, request: ChangeRequest, /) -> Mapping[str, object]:
@@ -190,7 +191,8 @@ def _is_as_requested(
     command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[Difference], today: dt.date
 ) -> bool:
     """Return whether the current differences match the requested ones, allowing for the days that have passed."""
-    requested, requested_on = read_differences(request.differences), day_of(request.asked_at)
+    requested = read_differences(request.differences)
+    requested_on = day_of(request.asked_at)
     return len(rows) == len(requested) and all(
         (old.item, old.before, len(old.after)) == (new.item, new.before, len(new.after))
         and all(

@@ -104,9 +104,13 @@ class Queue(ABC, Generic[R]):
 
     def add(self, uow: UnitOfWork, request: R, *, waits: bool = True) -> R:
         """Store the actor's request and notify the approvers, or store it as approved if it does not wait."""
-        request.asked_by, request.capacity, request.asked_at = uow.actor.id, uow.actor.capacity, uow.now
+        request.asked_by = uow.actor.id
+        request.capacity = uow.actor.capacity
+        request.asked_at = uow.now
         request.state = RequestState.WAITING if waits else RequestState.APPROVED
-        request.answered_at, request.answered_capacity, request.note = None if waits else uow.now, "", ""
+        request.answered_at = None if waits else uow.now
+        request.answered_capacity = ""
+        request.note = ""
         uow.session.add(request)
         uow.session.flush()
         if waits:
@@ -121,16 +125,20 @@ class Queue(ABC, Generic[R]):
             RequestAnswered: The request is no longer waiting.
             NotAuthorized: The actor may not give this answer.
         """
-        session, actor = uow.session, uow.actor
+        session = uow.session
+        actor = uow.actor
         take_turns(session)
         request = load(session, self.table, number)
         session.refresh(request)
         is_own = request.asked_by == actor.id
         if not (is_own if state is RequestState.WITHDRAWN else self.may_answer(uow, request)):
-            raise (SecondPersonNeeded if is_own else NotAuthorized)(act=str(state), request_id=number)
+            error_type = SecondPersonNeeded if is_own else NotAuthorized
+            raise error_type(act=str(state), request_id=number)
         if not request.is_waiting:
             raise RequestAnswered(request_id=number, state=request.state, by=request.answered_by)
-        request.answered_by, request.answered_capacity, request.note = actor.id, actor.capacity, note
+        request.answered_by = actor.id
+        request.answered_capacity = actor.capacity
+        request.note = note
         self.settle(session, request, state, uow.now)
         self._notify(uow, request, self.requesters(request))
         return request
@@ -143,7 +151,8 @@ class Queue(ABC, Generic[R]):
 
     def settle(self, session: Session, request: R, state: RequestState, now: dt.datetime) -> None:
         """Give a request its final state, and withdraw the notifications that ask for an answer."""
-        request.state, request.answered_at = state, now
+        request.state = state
+        request.answered_at = now
         session.flush()
         WITHDRAW_REQUEST_NOTICES.get()(session, self._key(request), self.approvers(session, request, now), now)
 

@@ -52,7 +52,8 @@ class ReplacedValuesChanged(DomainError):
 class _Confirmations(Queue[ApprovalRequest]):
     """The queue of requests that the staff of a unit confirm."""
 
-    table, prefix = ApprovalRequest, "confirmation"
+    table = ApprovalRequest
+    prefix = "confirmation"
 
     @override
     def facts(self, _uow: UnitOfWork, request: ApprovalRequest, /) -> Mapping[str, object]:

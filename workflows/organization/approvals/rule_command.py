@@ -43,12 +43,17 @@ class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        present = acts_for_two(uow.session)
-        people = {True: (Value("approval", "two"),), False: (Value("approval", "one"),)}
+        current_actions = acts_for_two(uow.session)
+        one_person = (Value("approval", "one"),)
+        two_people = (Value("approval", "two"),)
         return [
-            Difference((Value("action", action),), people[action in present], people[action in self.required])
+            Difference(
+                item=(Value("action", action),),
+                before=two_people if action in current_actions else one_person,
+                after=two_people if action in self.required else one_person,
+            )
             for action in FOR_TWO
-            if (action in present) != (action in self.required)
+            if (action in current_actions) != (action in self.required)
         ]
 
     @override

@@ -205,7 +205,8 @@ def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datet
 
     The period is returned even if somebody else now covers it.
     """
-    cut, start = cut_of(session, absence), absence.valid_to
+    cut = cut_of(session, absence)
+    start = absence.valid_to
     if cut is None or cut.planned is None or start is None or cut.cause.person_id != absence.substitute_id:
         return None
     return start, cut.planned

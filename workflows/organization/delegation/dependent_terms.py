@@ -81,12 +81,14 @@ def _concerned(session: Session) -> set[str]:
 
     People are affected if their terms changed, or if their appointment to a changed position is ending.
     """
-    people, now = session.info.pop(_PEOPLE, set()), session.info["now"]
+    people = session.info.pop(_PEOPLE, set())
+    now = session.info["now"]
     for positions in _some(session.info.pop(_POSITIONS, ())):
         people.update(session.scalars(select(Holding.person_id).where(ENDING, Holding.position.in_(positions))))
     affected: set[str] = set()
     for batch in _some(people):
-        lock(session, select(Person.id).where(Person.id.in_(batch)))  # who names them at this moment waits, or is seen
+        # A concurrent transaction that names these people either waits for this lock or is visible below.
+        lock(session, select(Person.id).where(Person.id.in_(batch)))
         for row in _resting(session, batch, now):
             affected |= _named_by(row) & people
     return affected
@@ -151,7 +153,8 @@ def _due_ends(
         for row in ending_with(
             session, appointment, appointment_end, successor_of(session, appointment, max(appointment_end, now))
         ):
-            end, known_end = max(appointment_end, row.valid_from), ends[row][0] if row in ends else None
+            end = max(appointment_end, row.valid_from)
+            known_end = ends[row][0] if row in ends else None
             if known_end is None or end < known_end:
                 ends[row] = end, appointment
     for row, stored_end in stored_ends.items():
@@ -198,8 +201,10 @@ def _give_back(row: Resting, end: dt.datetime | None, cut: Cut, cause: Holding, 
     ):
         row.valid_to = end
     if is_fully_restored:
-        said = cut.ended
-        row.ended_by, row.end_reason = (said.recorded_by, said.reason) if said else (None, "")
+        ending = cut.ended
+        row.ended_by = ending.recorded_by if ending else None
+        row.end_reason = ending.reason if ending else ""
         if isinstance(row, ActingOrder):
-            row.ended_at, row.was_until = (said.recorded_at, row.was_until) if said else (None, None)
-            row.ended_request_id = said.request_id if said else None
+            row.ended_at = ending.recorded_at if ending else None
+            row.was_until = row.was_until if ending else None
+            row.ended_request_id = ending.request_id if ending else None

@@ -85,7 +85,8 @@ class LapsedTasks(TimedDuty):
         )
         if absence is None:
             return
-        holder, cut = absence.person_id, cut_of(uow.session, absence)
+        holder = absence.person_id
+        cut = cut_of(uow.session, absence)
         recipient: str | None = away(uow.session, [holder], uow.now).get(holder, holder)
         if recipient == term.person_id:
             return  # `_pass_on` handles the tasks that this substitute may no longer do.

@@ -227,11 +227,11 @@ def _now_or_later(positions: Collection[str], at: dt.datetime) -> tuple[ColumnEl
 
 def _member(appointment: Holding, name: str) -> Member:
     return Member(
-        appointment.id,
-        appointment.person_id,
-        name,
-        appointment.position,
-        appointment.title,
-        appointment.valid_from,
-        appointment.valid_to,
+        holding=appointment.id,
+        person=appointment.person_id,
+        name=name,
+        position=appointment.position,
+        title=appointment.title,
+        start=appointment.valid_from,
+        end=appointment.valid_to,
     )

@@ -57,10 +57,12 @@ def register_people(
     if not all(name.strip() for name, _email in names_and_emails):
         raise UnknownPerson("Expected a name, but got none.")
     keys = ids or [secrets.token_hex(8) for _ in names_and_emails]
-    unused, people = {person.name: person for person in reusing}, []
+    unused = {person.name: person for person in reusing}
+    people = []
     for key, (name, email) in zip(keys, names_and_emails, strict=True):
         person = unused.pop(tidy(name), None) or Person(id=key, name=tidy(name))
-        person.email, person.left_at = address_of(email), None
+        person.email = address_of(email)
+        person.left_at = None
         people.append(person)
     session.add_all(people)
     session.flush()
@@ -195,7 +197,7 @@ def appoint(
         PeriodRefused: The appointment ends before it begins.
         PositionTaken: The person already holds the position then, or it allows only one holder and has one.
     """
-    proposal = Appointment(person_id, position, start, end, title, replaces)
+    proposal = Appointment(person_id=person_id, position=position, start=start, end=end, title=title, replaces=replaces)
     (appointment,) = appoint_all(session, [proposal], actor=actor, now=now)
     return appointment
 
@@ -393,6 +395,7 @@ def _rivals(
 
 def _meets(appointment: Holding, proposal: Appointment) -> bool:
     """Return whether an appointment overlaps a proposed one. A cancelled appointment overlaps nothing."""
-    start, end = appointment.valid_from, appointment.valid_to
+    start = appointment.valid_from
+    end = appointment.valid_to
     lasts_past_start = end is None or (end > proposal.start and end > start)
     return lasts_past_start and (proposal.end is None or start < proposal.end)

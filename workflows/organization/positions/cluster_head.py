@@ -36,7 +36,8 @@ def head_clusters(
     for governorship in [
         appointment for appointment in new_appointments if split_group(appointment.position)[0] == _GOVERNOR
     ]:
-        province, start = split_group(governorship.position)[1], governorship.valid_from
+        province = split_group(governorship.position)[1]
+        start = governorship.valid_from
         cluster = session.scalar(
             select(ClusterMembership.cluster).where(
                 ClusterMembership.province == province, ClusterMembership.leads, covers(ClusterMembership, start)

@@ -46,7 +46,11 @@ def correct(
 
     `by_list` means that the values come from a staff import, not from a manual correction.
     """
-    person = row.person_id if isinstance(row, Holding) else row.id if isinstance(row, Person) else None
+    person: str | None = None
+    if isinstance(row, Holding):
+        person = row.person_id
+    elif isinstance(row, Person):
+        person = row.id
     changed = [column for column, value in values.items() if getattr(row, column) != value]
     for column in changed:
         before = getattr(row, column)

@@ -63,7 +63,8 @@ def orders_with(session: Session, appointment: Holding, end: dt.datetime) -> Seq
     orders = session.scalars(
         select(ActingOrder).where(is_unexpired, is_substitute_order | is_own_order).order_by(ActingOrder.id)
     ).all()
-    was_held, leaves_home = end > appointment.valid_from, _leaves_home(session, appointment, end, end)
+    was_held = end > appointment.valid_from
+    leaves_home = _leaves_home(session, appointment, end, end)
 
     def must_end(order: ActingOrder) -> bool:
         if order.person_id != appointment.person_id:
@@ -97,7 +98,8 @@ def ending_with(session: Session, appointment: Holding, end: dt.datetime, succes
     for absence in _left_uncovered(session, appointment, end):
         orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
         terms += session.scalars(orders.order_by(ActingOrder.id))
-        terms += [absence] if successor in {None, absence.person_id} else []
+        if successor in {None, absence.person_id}:
+            terms.append(absence)
     return list(dict.fromkeys(terms))
 
 
@@ -149,9 +151,14 @@ def _grounds(
     were barred.
     """
     moments = {row.valid_from, max(end, row.valid_from)}
-    able = {able for one in positions for at in moments for able in able_positions(session, one, at, without=without)}
-    next_rank = {each for one in positions for each in ranks_of(session, one, row.valid_from)[1]}
-    return able | (next_rank & {appointment.position})
+    qualifying: set[str] = set()
+    for position in positions:
+        for at in moments:
+            qualifying.update(able_positions(session, position, at, without=without))
+    second_rank: set[str] = set()
+    for position in positions:
+        second_rank.update(ranks_of(session, position, row.valid_from)[1])
+    return qualifying | (second_rank & {appointment.position})
 
 
 def _lapses(

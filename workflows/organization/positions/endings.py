@@ -37,7 +37,8 @@ def bring_to_end(
     belongs_to_absence = isinstance(term, Absence) or (isinstance(term, ActingOrder) and term.absence_id is not None)
     if not belongs_to_absence and (session := object_session(term)) is not None:
         guard(session, actor, "dismiss")
-    start, current_end = term.valid_from, term.valid_to
+    start = term.valid_from
+    current_end = term.valid_to
     if not reason.strip():
         raise PeriodRefused("Expected a reason for the end, but there is none.")
     if end < start and day_of(end) == day_of(start):
@@ -50,10 +51,13 @@ def bring_to_end(
     if not isinstance(term, Absence):
         if term.ended_by is None:
             term.was_until = current_end
-        term.acted_until, term.ended_at = acted_until(term, end, now or end), now
+        term.acted_until = acted_until(term, end, now or end)
+        term.ended_at = now
     how = How.CALLED_OFF if how is How.ENDED and end == start else how
     with changing(term, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
-        term.valid_to, term.ended_by, term.end_reason = end, actor.id, reason.strip()
+        term.valid_to = end
+        term.ended_by = actor.id
+        term.end_reason = reason.strip()
 
 
 def acted_until(term: Holding | ActingOrder, end: dt.datetime | None, now: dt.datetime) -> dt.datetime | None:

@@ -204,7 +204,8 @@ def _go_on(session: Session, term: Holding | ActingOrder, actor: Actor, now: dt.
     Raises:
         PositionTaken: Somebody else has taken the position in the meantime.
     """
-    end, logged_change = term.was_until, changing(term, How.TAKEN_BACK, reason="", actor=actor, now=now)
+    end = term.was_until
+    logged_change = changing(term, How.TAKEN_BACK, reason="", actor=actor, now=now)
     if isinstance(term, Holding):
         check_free(session, Appointment(term.person_id, term.position, term.valid_from, end), beside=term.id, now=now)
         with logged_change:
@@ -219,8 +220,13 @@ def _go_on(session: Session, term: Holding | ActingOrder, actor: Actor, now: dt.
         if (other := session.scalars(others.limit(1)).first()) is not None:
             raise _taken_by(other)
         with logged_change:
-            term.valid_to, term.acted_until, term.settled_at = end, None, None
-    term.ended_by, term.ended_at, term.end_reason, term.was_until = None, None, "", None
+            term.valid_to = end
+            term.acted_until = None
+            term.settled_at = None
+    term.ended_by = None
+    term.ended_at = None
+    term.end_reason = ""
+    term.was_until = None
     session.flush()
 
 
@@ -233,7 +239,10 @@ def _set_end(
     if end is None or end > now:
         row.settled_at = None
     if end is None:
-        row.ended_by, row.ended_at, row.end_reason, row.was_until = None, None, "", None
+        row.ended_by = None
+        row.ended_at = None
+        row.end_reason = ""
+        row.was_until = None
     session.flush()
 
 

@@ -54,11 +54,13 @@ _known: Final[WeakKeyDictionary[Engine, tuple[object, RoleNames]]] = WeakKeyDict
 
 def role_names(session: Session) -> RoleNames:
     """Return the names of the roles. The cache is reloaded whenever the cache of unit names is."""
-    engine, unit_name_cache = session.connection().engine, shared_names(session)
+    engine = session.connection().engine
+    unit_name_cache = shared_names(session)
     cached = _known.get(engine)
     if cached is not None and cached[0] is unit_name_cache:
         return cached[1]
-    roles, former = dict(ROLES), dict[str, list[str]]()
+    roles = dict(ROLES)
+    former = dict[str, list[str]]()
     for row in session.scalars(select(RoleName).order_by(RoleName.id)):
         if row.role in roles:
             former[row.role] = [roles[row.role].name_th, roles[row.role].name_en, *former.get(row.role, ())]
@@ -138,11 +140,15 @@ def _renamed(shipped: Role, row: RoleName) -> Role:
     role = replace(shipped, name_th=row.name_th, name_en=row.name_en)
     if not names_its_unit(shipped):
         return role
-    thai = row.title_th + (" " if row.title_th.endswith((".", "ฯ", ")")) else "") if row.title_th else f"{row.name_th} "
-    return replace(
-        role,
-        title_th=thai + UNIT if row.title_th or row.name_th != shipped.name_th else shipped.title_th,
-        title_en=f"{row.title_en or f'{row.name_en},'} {UNIT}"
-        if row.title_en or row.name_en != shipped.name_en
-        else shipped.title_en,
-    )
+    title_th = shipped.title_th
+    if row.title_th:
+        separator = " " if row.title_th.endswith((".", "ฯ", ")")) else ""
+        title_th = row.title_th + separator + UNIT
+    elif row.name_th != shipped.name_th:
+        title_th = f"{row.name_th} {UNIT}"
+    title_en = shipped.title_en
+    if row.title_en:
+        title_en = f"{row.title_en} {UNIT}"
+    elif row.name_en != shipped.name_en:
+        title_en = f"{row.name_en}, {UNIT}"
+    return replace(role, title_th=title_th, title_en=title_en)

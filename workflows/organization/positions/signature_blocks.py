@@ -33,7 +33,8 @@ def _by_order(session: Session, order: ActingOrder, at: dt.datetime, *, language
     kind_name = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
     own_post = _own_post(session, order, at, language)
     if own_post and language != THAI:
-        own_post, kind_name = f"{own_post},", kind_name.lower()
+        own_post = f"{own_post},"
+        kind_name = kind_name.lower()
     return [f"{own_post} {kind_name}".strip(), position_title(session, order.position, language=language)]
 
 

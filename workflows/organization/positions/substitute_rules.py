@@ -148,7 +148,8 @@ def change_rule(
         SubstitutesRefused: A role cannot substitute for this one, or is named twice.
         SubstitutesChanged: Somebody has saved another rule for the role in the meantime.
     """
-    named, allowed = (*substitutes.office, *substitutes.above), able_roles(role, role_names(session))
+    named = (*substitutes.office, *substitutes.above)
+    allowed = able_roles(role, role_names(session))
     if not set(named) <= set(allowed) or len(set(named)) < len(named):
         raise SubstitutesRefused(f"Expected some of {allowed} for {role}, each once, but got {named}.", role=role)
     take_turns(session)

@@ -41,8 +41,9 @@ def able_positions(session: Session, position: str, at: dt.datetime, *, without:
 def ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the two ranks of positions that may substitute for a position: its own office, then the one above."""
     role, unit = split_group(position)
-    known = substitutes_at(session, [role], at)[role]
-    office, above = ([each for other in rank for each in _places(other, unit)] for rank in (known.office, known.above))
+    rule = substitutes_at(session, [role], at)[role]
+    office = [code for other_role in rule.office for code in _places(other_role, unit)]
+    above = [code for other_role in rule.above for code in _places(other_role, unit)]
     return (position, *office), tuple(above)
 
 

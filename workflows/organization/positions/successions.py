@@ -83,9 +83,8 @@ def succeed(
         if predecessor.valid_to is None or predecessor.valid_to > start:
             bring_to_end(predecessor, start, reason, actor, now=now)
             session.flush()
-    _end_acting(
-        session, position, max(start, now), reason, actor, now=now
-    )  # until today they have acted by their order
+    # Orders do not end retroactively, because the substitutes have acted under them until now.
+    _end_acting(session, position, max(start, now), reason, actor, now=now)
     predecessor_id = predecessor.id if predecessor is not None else None
     return appoint(
         session, person_id, position, start=start, title=title, replaces=predecessor_id, actor=actor, now=now
@@ -94,7 +93,8 @@ def succeed(
 
 def has_moved(session: Session, person_id: str, since: dt.datetime, until: dt.datetime) -> bool:
     """Return whether a person's direct transfer between positions took effect, or was recorded, in a period."""
-    origin, destination = aliased(Holding), aliased(Holding)
+    origin = aliased(Holding)
+    destination = aliased(Holding)
     transfers = (
         select(origin.id)
         .join(destination, (destination.person_id == origin.person_id) & (destination.valid_from == origin.valid_to))

@@ -92,7 +92,8 @@ def changing(
     """Log what the block changes in a term as one change. `cause` is the appointment that caused it, if any."""
     before = days_of(term)
     yield
-    after, session = days_of(term), object_session(term)
+    after = days_of(term)
+    session = object_session(term)
     if session is not None and after != before:
         tag = f"{FOR_AUDITORS}{how}:{_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
         session.add(
@@ -167,14 +168,21 @@ class TermHistory:
         terms = {_key(term): term for term in _terms_of(session, changed_people)} if changed_people else {}
         appointments: dict[str | None, list[Holding]] = defaultdict(list)
         for term in terms.values():
-            appointments[term.person_id] += [term] if isinstance(term, Holding) else []
+            if isinstance(term, Holding):
+                appointments[term.person_id].append(term)
         reinstatements = {(record.person_id, record.recorded_at) for record in records if record.what == "left_at"}
         for record in records:
             if record.what.startswith(FOR_AUDITORS):
                 how, key, capacity, cause = _what(record)
                 self._entered[key] = before = _read(record.before)
                 self._changes[record.id] = TermChange(
-                    record, how, terms.get(key), before, _read(record.after or ""), capacity, cause
+                    record=record,
+                    how=how,
+                    term=terms.get(key),
+                    before=before,
+                    after=_read(record.after or ""),
+                    capacity=capacity,
+                    cause=cause,
                 )
             elif record.what in _EDGES:
                 how = How.TAKEN_BACK if (record.person_id, record.recorded_at) in reinstatements else How.DAYS
@@ -194,10 +202,8 @@ class TermHistory:
 
     def _older(self, record: Correction, how: How, appointments: Sequence[Holding]) -> TermChange:
         """Match an old correction to its appointment by the date that it set. Records must come newest first."""
-        field, existing = (
-            _EDGES[record.what],
-            [appointment for appointment in appointments if appointment.recorded_at <= record.recorded_at],
-        )
+        field = _EDGES[record.what]
+        existing = [appointment for appointment in appointments if appointment.recorded_at <= record.recorded_at]
         matches = [
             appointment
             for appointment in existing

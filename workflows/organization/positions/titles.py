@@ -26,9 +26,11 @@ def position_titles(session: Session, positions: Iterable[str], *, language: str
     """Return the title of each position. The code of an unknown position is returned unchanged."""
     split = {position: split_group(position) for position in positions}
     units = unit_names(session, {unit for _, unit in split.values()})
-    roles, titles = role_names(session).roles if units else {}, {}
+    roles = role_names(session).roles if units else {}
+    titles = {}
     for position, (role_code, unit_code) in split.items():
-        role, unit = roles.get(role_code), units.get(unit_code)
+        role = roles.get(role_code)
+        unit = units.get(unit_code)
         if role is None or unit is None:
             titles[position] = position
             continue
@@ -50,8 +52,15 @@ def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
 def order_words(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
     """Describe an acting order: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
     number = canonical(number)  # Use the same digits as the date next to it.
+    reference = ""
     if language == THAI:
-        paper = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "") if number else ""
-        return KIND_NAMES[kind] + (paper or (f" ตามบันทึกลงวันที่ {dated}" if dated else ""))
-    paper = f", by order {number}" if number else ", by a note" if dated else ""
-    return f"{KIND_NAMES_EN[kind]} the holder{paper}" + (f" of {dated}" if dated else "")
+        if number:
+            reference = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "")
+        elif dated:
+            reference = f" ตามบันทึกลงวันที่ {dated}"
+        return KIND_NAMES[kind] + reference
+    if number:
+        reference = f", by order {number}"
+    elif dated:
+        reference = ", by a note"
+    return f"{KIND_NAMES_EN[kind]} the holder{reference}" + (f" of {dated}" if dated else "")

@@ -102,7 +102,8 @@ def _note(session: Session, _flush: UOWTransaction) -> None:
 
 def _ends(appointment: Holding) -> Iterator[dt.datetime]:
     """Yield the new end of a previously open-ended appointment, or its old start if it now begins later."""
-    end_history, start_history = get_history(appointment, "valid_to"), get_history(appointment, "valid_from")
+    end_history = get_history(appointment, "valid_to")
+    start_history = get_history(appointment, "valid_from")
     if end_history.deleted and end_history.deleted[0] is None and appointment.valid_to is not None:
         yield appointment.valid_to
     elif appointment.valid_to is None and start_history.deleted and start_history.deleted[0] < appointment.valid_from:
@@ -112,7 +113,8 @@ def _ends(appointment: Holding) -> Iterator[dt.datetime]:
 def check_administrator_remains(session: Session) -> None:
     """Raise `AdministratorNeeded` if this transaction leaves no administrator. Every commit runs this."""
     session.flush()
-    ending, locked_out = session.info.get(_ENDING, {}), session.info.get(_SHUT_OUT, ())
+    ending = session.info.get(_ENDING, {})
+    locked_out = session.info.get(_SHUT_OUT, ())
     if not ending and not locked_out:
         return
     who_signs_in = _WHO_SIGNS_IN.of(session)

@@ -154,8 +154,11 @@ def save_rule(session: Session, actions: Collection[str], *, reason: str, actor:
 
 def _of(rule: SecondPersonRule, session: Session) -> frozenset[str]:
     """Return a saved rule's actions, plus the default actions that were introduced after it was saved."""
-    later = _BY_ITSELF - frozenset(rule.known.split())
-    return frozenset(rule.acts.split()) | (later and later & _by_itself(session))
+    newer_actions = _BY_ITSELF - frozenset(rule.known.split())
+    actions = frozenset(rule.acts.split())
+    if newer_actions:
+        actions |= newer_actions & _by_itself(session)
+    return actions
 
 
 def _by_itself(session: Session) -> frozenset[str]:

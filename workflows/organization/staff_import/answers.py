@@ -52,7 +52,8 @@ def choice_from(saved_answers: Mapping[str, str], lines: Sequence[StaffLine]) ->
     Rejected rows that are uploaded again are meant to be imported, so answers that skipped them are dropped.
     """
     fingerprints = [*map(_mark, lines)]
-    whole_list_key, is_resent = _whole(fingerprints), is_returned(lines)
+    whole_list_key = _whole(fingerprints)
+    is_resent = is_returned(lines)
     valid = {
         WHOLE if key == whole_list_key else key: answer
         for key, answer in saved_answers.items()
@@ -66,9 +67,12 @@ def from_keys(saved_answers: Mapping[str, str], keys: Sequence[str]) -> Choice:
     numbers: dict[str, str] = {}
     for number, key in enumerate(keys):
         numbers.setdefault(key, str(number))
-    answers, left_out = {}, set()
+    answers = {}
+    left_out = set()
     for key, answer in saved_answers.items():
-        if not (question_key := _exchange(key, numbers)) or not (numbered_answer := _answer(answer, numbers)):
+        question_key = _exchange(key, numbers)
+        numbered_answer = _answer(answer, numbers)
+        if not question_key or not numbered_answer:
             continue
         if question_key.startswith(_LINE):
             left_out.add(int(question_key.removeprefix(_LINE)))

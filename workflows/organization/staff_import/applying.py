@@ -179,7 +179,17 @@ def take(
     readdressed = [listed.person.id for listed in proposal.people if listed.person and "email" in differs(listed)]
     renamed = [listed.person.id for listed in proposal.people if listed.person and "name" in differs(listed)]
     total = sum_up(session, proposal.terms, ids, now)
-    return Taken(proposal, total, [*ids.values()], new, len(changed), len(offices), ended, readdressed, renamed)
+    return Taken(
+        proposal=proposal,
+        sum=total,
+        people=[*ids.values()],
+        new=new,
+        changed=len(changed),
+        offices=len(offices),
+        ended=ended,
+        readdressed=readdressed,
+        renamed=renamed,
+    )
 
 
 def _make_offices(session: Session, proposal: Proposal, province: str) -> Mapping[str, str]:
@@ -228,7 +238,8 @@ def _write_people(
         if listed.person and (any(differs(listed)) or id(listed) in extended)
     }
     for person in session.scalars(select(Person).where(Person.id.in_(differing))).all():
-        listed, changed_fields = differing[person.id], set(differs(differing[person.id]))
+        listed = differing[person.id]
+        changed_fields = set(differs(differing[person.id]))
         correct_person(
             session,
             person.id,
@@ -295,7 +306,16 @@ def _appoint(
         if start is None:
             continue
         predecessor_id = term.follows.id if term.follows else None
-        appointments.append(Appointment(ids[id(term.who)], position, start, term.end, term.title, predecessor_id))
+        appointments.append(
+            Appointment(
+                person_id=ids[id(term.who)],
+                position=position,
+                start=start,
+                end=term.end,
+                title=term.title,
+                replaces=predecessor_id,
+            )
+        )
     appoint_all(session, appointments, actor=actor, now=now)
 
 
@@ -317,7 +337,12 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
             former_names[unit.merged_into].append(unit.name_th)
     offices = {
         code: KnownOffice(
-            code, UnitKind(kind), name, closed_at is not None, tuple(former_names.get(code, ())), bool(merged_into)
+            code=code,
+            kind=UnitKind(kind),
+            name=name,
+            is_closed=closed_at is not None,
+            former=tuple(former_names.get(code, ())),
+            is_merged=bool(merged_into),
         )
         for code, kind, name, closed_at, merged_into in units
     }
@@ -330,7 +355,12 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
     roles = role_names(session).roles.values()
     added_roles = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
     return Register(
-        province, now, offices, people | matched_by_email, [terms[key] for key in sorted(terms)], added_roles
+        province=province,
+        now=now,
+        offices=offices,
+        people=people | matched_by_email,
+        terms=[terms[key] for key in sorted(terms)],
+        added_roles=added_roles,
     )
 
 
@@ -364,4 +394,6 @@ def _people(session: Session, condition: ColumnElement[bool], now: dt.datetime) 
         last_was_import = {column: by_list for column, _before, by_list in person_corrections}
         corrected = frozenset(column for column, by_list in last_was_import.items() if not by_list)
         past_departure = left_at if left_at is not None and left_at <= now else None
-        yield KnownPerson(person, name, email or "", past_departure, former, corrected)
+        yield KnownPerson(
+            id=person, name=name, email=email or "", left=past_departure, former=former, corrected=corrected
+        )

@@ -118,7 +118,9 @@ def settle_missing(
     if answer not in {WHOLE, PART} and all(holder.is_alone for holder in others):
         return [holder.term for holder in missing], None
     held_by = list(dict.fromkeys(holder.term.person for holder in others))
-    question = Question(WHOLE, Asked.WHOLE, "", (), [WHOLE, PART], answer, held_by)
+    question = Question(
+        key=WHOLE, asked=Asked.WHOLE, words="", lines=(), options=[WHOLE, PART], answer=answer, held_by=held_by
+    )
     if answer == WHOLE:
         return [holder.term for holder in missing], question
     certainly_gone = [holder.term for holder in missing if holder.has_moved or (holder.is_alone and answer != PART)]

@@ -59,7 +59,9 @@ class _Finder:
 
     def __init__(self, lines: Sequence[StaffLine], register: Register, answers: Mapping[str, str]) -> None:
         self.found = Places()
-        self._lines, self._register, self._answers = lines, register, answers
+        self._lines = lines
+        self._register = register
+        self._answers = answers
         self._names: dict[str, str] = {}  # by normalised name
         self._sort(self._read())
 
@@ -141,7 +143,14 @@ class _Finder:
             return
         options = [*(f"same:{name}" for name in similar_names), *(f"new:{kind}" for kind in IN_PROVINCES), LEAVE]
         answer = self._answers.get(f"office:{office_key}", "") or default_answer
-        question = Question(f"office:{office_key}", Asked.OFFICE, office.name, waiting, options, answer)
+        question = Question(
+            key=f"office:{office_key}",
+            asked=Asked.OFFICE,
+            words=office.name,
+            lines=waiting,
+            options=options,
+            answer=answer,
+        )
         self.found.questions.append(question)
         self._answer(question, office_key)
 
@@ -166,7 +175,8 @@ class _Finder:
 
     def _ask_role(self, code: str, part: str, position: str, numbers: list[int]) -> None:
         """Ask for the role of provincial office staff. Staff of its other groups have no planning duties by default."""
-        key, roles = f"role:{part or position}", [*roles_at(UnitKind.PROVINCE), *self._register.added_roles]
+        key = f"role:{part or position}"
+        roles = [*roles_at(UnitKind.PROVINCE), *self._register.added_roles]
         options = [*(f"role:{role}" for role in roles), OWN, LEAVE]
         answer = self._answers.get(key, "") or (OWN if part else "")
         if not answer:  # naming a person as planner answers the question for that person only
@@ -175,7 +185,14 @@ class _Finder:
             numbers = [number for number in numbers if number not in named_planners]
             if not numbers:
                 return
-        question = Question(key, Asked.ROLE, part or self._lines[numbers[0]].position or "", numbers, options, answer)
+        question = Question(
+            key=key,
+            asked=Asked.ROLE,
+            words=part or self._lines[numbers[0]].position or "",
+            lines=numbers,
+            options=options,
+            answer=answer,
+        )
         self.found.questions.append(question)
         answer_kind, _colon, role = answer.partition(":")
         if answer == LEAVE:
@@ -255,7 +272,8 @@ class _Finder:
 
         Such a position shows that the question about this line was answered before.
         """
-        line, register = self._lines[number], self._register
+        line = self._lines[number]
+        register = self._register
         people = register.by_email.get(line.email or "", ()) or register.by_name.get(name_key(line.name), ())
         positions = {
             term.position

@@ -87,8 +87,10 @@ def _together(lines: Sequence[StaffLine], positions: Mapping[int, str], typos: M
     by_identity: dict[tuple[str, NameKey], Someone] = {}
     emails_first = sorted(positions, key=lambda number: (not lines[number].email, number))
     for number in emails_first:
-        line, key = lines[number], name_key(lines[typos.get(number, number)].name)
-        office, email = split_group(positions[number])[1], line.email or ""
+        line = lines[number]
+        key = name_key(lines[typos.get(number, number)].name)
+        office = split_group(positions[number])[1]
+        email = line.email or ""
         listed = by_identity.get((email, key)) if email else None
         if (
             listed is None
@@ -183,11 +185,16 @@ def _doubt(listed: Someone, people: People, candidates: Mapping[str, KnownPerson
     key = f"person:{listed.lines[0]}"
     options = [*(f"person:{person}" for person in candidates), OTHER, LEAVE]
     answer = answers.get(key, "")
-    people.questions.append(Question(key, Asked.PERSON, listed.name, tuple(listed.lines), options, answer))
+    people.questions.append(
+        Question(
+            key=key, asked=Asked.PERSON, words=listed.name, lines=tuple(listed.lines), options=options, answer=answer
+        )
+    )
     if answer == OTHER:
         listed.person = None
     elif answer in options and answer != LEAVE:
-        listed.person, listed.is_said = candidates[answer.removeprefix("person:")], True
+        listed.person = candidates[answer.removeprefix("person:")]
+        listed.is_said = True
     else:
         reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
         people.wrong.update(dict.fromkeys(listed.lines, Why(reason, "name", listed.name)))

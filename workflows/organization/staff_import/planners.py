@@ -158,9 +158,12 @@ class PlannerFinder:
         numbers = [number for number in skipped if self._serves(number) and number not in self.places.plans]
         if not numbers:
             return
-        key, options = f"planner:{position}", [*(f"line:{number}" for number in numbers), NOBODY]
+        key = f"planner:{position}"
+        options = [*(f"line:{number}" for number in numbers), NOBODY]
         answer = self.answers[key] if self.answers.get(key) in options else ""
-        planners.questions.append(Question(key, Asked.PLANNER, position, numbers, options, answer))
+        planners.questions.append(
+            Question(key=key, asked=Asked.PLANNER, words=position, lines=numbers, options=options, answer=answer)
+        )
         if not answer:
             planners.wrong.update(dict.fromkeys(numbers, Why(Reason.OPEN, "position", position)))
         elif answer != NOBODY:

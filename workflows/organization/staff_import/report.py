@@ -49,8 +49,8 @@ def other_row(issue: Why, proposal: Proposal) -> int | None:
 def report_of(proposal: Proposal) -> Report:
     """Return the report of a proposal."""
     return Report(
-        [rejection_of(number, proposal) for number in sorted(proposal.whys)],
-        [(term.position, term.who.name) for term in proposal.appointed],
-        [one.words for one in proposal.vacancies],
-        proposal.names,
+        rejections=[rejection_of(number, proposal) for number in sorted(proposal.whys)],
+        appointed=[(term.position, term.who.name) for term in proposal.appointed],
+        vacant=[question.words for question in proposal.vacancies],
+        names=proposal.names,
     )

@@ -30,7 +30,15 @@ def ask_for_returns(terms: Terms, register: Register, answers: Mapping[str, str]
         key = f"return:{recorded_last_day or ''}:{term.lines[0]}"  # valid for this end only
         answer = answers.get(key, "")
         terms.questions.append(
-            Question(key, Asked.RETURN, term.who.name, term.lines, [AGAIN, LEAVE], answer, last_day=recorded_last_day)
+            Question(
+                key=key,
+                asked=Asked.RETURN,
+                words=term.who.name,
+                lines=term.lines,
+                options=[AGAIN, LEAVE],
+                answer=answer,
+                last_day=recorded_last_day,
+            )
         )
         if answer != AGAIN:
             reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN

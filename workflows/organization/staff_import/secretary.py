@@ -26,7 +26,8 @@ def ask_for_secretary(
 
     No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job.
     """
-    position, serving = group(SECRETARY_ROLE, register.province), _serving(terms, register, ending)
+    position = group(SECRETARY_ROLE, register.province)
+    serving = _serving(terms, register, ending)
     if any(term.position == position for term in serving):
         return None, None
     ranks = {group(role, register.province): rank for rank, role in enumerate(_LIKELY)}
@@ -38,12 +39,14 @@ def ask_for_secretary(
     candidates = dict(offered.values())
     options = [*candidates, NOBODY]
     answer = answers[SECRETARY] if answers.get(SECRETARY) in options else ""
-    question = Question(SECRETARY, Asked.SECRETARY, position, (), options, answer)
+    question = Question(key=SECRETARY, asked=Asked.SECRETARY, words=position, lines=(), options=options, answer=answer)
     if (job := candidates.get(answer)) is None:
         return question, None
     ends = (appointment.end for appointment in register.of_position.get(position, ()) if appointment.end)
     start = max((end for end in ends if register.today < end <= register.now), default=None)
-    return question, Term(job.who, position, [], start, job.end, "", changes=(Change.NEW,))
+    return question, Term(
+        who=job.who, position=position, lines=[], start=start, end=job.end, title="", changes=(Change.NEW,)
+    )
 
 
 def _serving(terms: Sequence[Term], register: Register, ending: Collection[int]) -> Sequence[Term]:
@@ -55,8 +58,19 @@ def _serving(terms: Sequence[Term], register: Register, ending: Collection[int])
         for existing in register.of_position.get(group(role, register.province), ()):
             if existing.id not in replaced:
                 person = register.people[existing.person]
-                holder = listed.get(person.id) or Someone([], person.key, set(), person.name, person=person)
-                all_terms.append(Term(holder, existing.position, [], existing.start, existing.end, existing.title))
+                holder = listed.get(person.id) or Someone(
+                    lines=[], key=person.key, offices=set(), name=person.name, person=person
+                )
+                all_terms.append(
+                    Term(
+                        who=holder,
+                        position=existing.position,
+                        lines=[],
+                        start=existing.start,
+                        end=existing.end,
+                        title=existing.title,
+                    )
+                )
     return [term for term in all_terms if _covers(term, register.now)]
 
 

@@ -41,7 +41,14 @@ def ask_spelling(
     answer = answers.get(key, "")
     is_corrected = field_name in person.corrected if is_corrected is None else is_corrected
     default_answer = options[0] if is_corrected else options[1]
-    return Question(key, Asked.SPELLING, person.name, lines, options, answer if answer in options else default_answer)
+    return Question(
+        key=key,
+        asked=Asked.SPELLING,
+        words=person.name,
+        lines=lines,
+        options=options,
+        answer=answer if answer in options else default_answer,
+    )
 
 
 def keeps_register(question: Question) -> bool:

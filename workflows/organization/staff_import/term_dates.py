@@ -85,7 +85,8 @@ def _terms_of(
 ) -> Iterator[Term]:
     """Yield one person's terms in one position. Overlapping lines are merged, except for a different future job."""
     merged: list[Term] = []
-    earliest, allows_several_holders = dt.date.min, not role_of(split_group(position)[0]).sole
+    earliest = dt.date.min
+    allows_several_holders = not role_of(split_group(position)[0]).sole
     for number in sorted(numbers, key=lambda number: (lines[number].start or earliest, number)):
         line = lines[number]
         start = moment_of(line.start, dt.time()) if line.start else None
@@ -98,7 +99,7 @@ def _terms_of(
         if allows_several_holders and previous and starts_in_future and _is_another(job, previous.title):
             previous.end = min(filter(None, (previous.end, start)))
         if previous is None or (previous.end is not None and start is not None and previous.end <= start):
-            merged.append(Term(listed, position, [number], start, end, job))
+            merged.append(Term(who=listed, position=position, lines=[number], start=start, end=end, title=job))
             continue
         previous.lines.append(number)
         previous.start = previous.start or start
@@ -141,7 +142,17 @@ def _settle(
     answer = answers.get(key, "")
     numbers = [number for term in claimed for number in term.lines]
     held_by = [other.person for other in conflicting]
-    terms.questions.append(Question(key, Asked.HOLDER, position, numbers, [*options, LEAVE], answer, held_by))
+    terms.questions.append(
+        Question(
+            key=key,
+            asked=Asked.HOLDER,
+            words=position,
+            lines=numbers,
+            options=[*options, LEAVE],
+            answer=answer,
+            held_by=held_by,
+        )
+    )
     if answer not in options:
         reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
         terms.wrong.update(dict.fromkeys(numbers, Why(reason, "position", position)))
@@ -192,7 +203,8 @@ def _is_another(job: str, title: str) -> bool:
 
 def _find_known(term: Term, register: Register) -> None:
     """Match a term to an appointment in the register. Among several, choose the one in the listed period."""
-    person, now = term.who.person, register.now
+    person = term.who.person
+    now = register.now
     in_position = (
         existing
         for existing in (register.of_person.get(person.id, ()) if person else ())
@@ -205,7 +217,8 @@ def _find_known(term: Term, register: Register) -> None:
     if term.start and term.start > now:
         _find_coming(term, overlapping, now)
         return
-    listed_end, cutoff = term.end, term.end if term.end and term.end <= now else now
+    listed_end = term.end
+    cutoff = term.end if term.end and term.end <= now else now
     term.known = next((existing for existing in reversed(overlapping) if existing.start <= cutoff), None)
     if term.known is None and term.start is None:  # An ended appointment is not renewed without asking.
         term.known = next(
@@ -223,7 +236,8 @@ def _find_known(term: Term, register: Register) -> None:
 
 def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
     """Ask which position is right if the register records a transfer but the list has the old position."""
-    person, now = term.who.person, register.now
+    person = term.who.person
+    now = register.now
     if person is None or (term.known and term.known.goes_on(now)) or (term.end and term.end <= now):
         return
     appointments = register.of_person.get(person.id, ())
@@ -252,8 +266,11 @@ def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[s
     terms.questions.append(question)
     terms.settled.add(current.id)
     if keeps_register(question):
-        term.position, term.known, term.title = current.position, current, current.title
-        term.start, term.end = current.start, current.end
+        term.position = current.position
+        term.known = current
+        term.title = current.title
+        term.start = current.start
+        term.end = current.end
     else:
         term.gives_up = current
 
@@ -269,11 +286,19 @@ def _ask_for_end(
             continue
         if term.known and last_day(term.known.end) == day:
             continue
-        key, options = f"remark:{number}", [f"{UNTIL}:{day.isoformat()}", NO_END]
+        key = f"remark:{number}"
+        options = [f"{UNTIL}:{day.isoformat()}", NO_END]
         answer = answers.get(key, "")
         subject = f"{term.who.name}: {remark}"
         terms.questions.append(
-            Question(key, Asked.REMARK, subject, [number], options, answer if answer in options else "")
+            Question(
+                key=key,
+                asked=Asked.REMARK,
+                words=subject,
+                lines=[number],
+                options=options,
+                answer=answer if answer in options else "",
+            )
         )
         if answer == options[0]:
             term.end = _after(day)
@@ -286,7 +311,9 @@ def _find_coming(term: Term, overlapping: Sequence[KnownTerm], now: dt.datetime)
     )
     allows_several_holders = not role_of(split_group(term.position)[0]).sole
     if term.known and term.known.start <= now and allows_several_holders and _is_another(term.title, term.known.title):
-        term.known, term.gives_up, term.follows = None, term.known, term.known
+        term.gives_up = term.known
+        term.follows = term.known
+        term.known = None
 
 
 def _compare(term: Term, *, tells_ends: bool) -> None:
@@ -320,7 +347,8 @@ def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.date
 
     The list's date is used without asking if the list says what comes next, or who succeeds the person.
     """
-    person, existing = term.who.person, term.known
+    person = term.who.person
+    existing = term.known
     is_over = existing is not None and existing.end is not None and existing.end <= now
     if person is None or existing is None or is_over or not {Change.ENDS, Change.GOES_ON} & set(term.changes):
         return
@@ -338,7 +366,8 @@ def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.date
 
 def _first_moment(term: Term, terms: Terms, register: Register) -> dt.datetime:
     """Return the start of a term without a start date: the start of today, or when the position became free today."""
-    person, sole = term.who.person, role_of(split_group(term.position)[0]).sole
+    person = term.who.person
+    sole = role_of(split_group(term.position)[0]).sole
     earlier = [
         appointment
         for appointment in register.of_position.get(term.position, ())

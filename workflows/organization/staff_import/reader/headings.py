@@ -17,10 +17,21 @@ from workflows.imports.readers.values.name_titles import split_title
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.periods import is_open
 
-NAME, FIRST, LAST, TITLE = "name", "first", "last", "title"
-NAME_POSITION, POSITION, LEVEL, POSITION_UNIT, UNIT = "name_position", "position", "level", "position_unit", "unit"
+NAME = "name"
+FIRST = "first"
+LAST = "last"
+TITLE = "title"
+NAME_POSITION = "name_position"
+POSITION = "position"
+LEVEL = "level"
+POSITION_UNIT = "position_unit"
+UNIT = "unit"
 GROUP = "group"  # a group within an office; the office may have its own column
-EMAIL, START, END, PERIOD, NUMBER = "email", "from", "to", "period", "number"
+EMAIL = "email"
+START = "from"
+END = "to"
+PERIOD = "period"
+NUMBER = "number"
 TOLD_AS: Final = {
     **dict.fromkeys((FIRST, LAST, NAME_POSITION), NAME),
     **dict.fromkeys((LEVEL, POSITION_UNIT), POSITION),
@@ -135,10 +146,15 @@ def _with_ticks(table: Table) -> Table:
     )
     heading_labels = {column.at: column.levels[-1] for column in table.columns if column.levels}
     for options, skipped in ((labels_below, 1), (heading_labels, 0)):
-        rows, ticks = table.rows[skipped:_TRIED], {}
+        rows = table.rows[skipped:_TRIED]
+        ticks = {}
         has_marks = False
         for index, option in options.items():
-            field = "position_tick" if POST.match(option) else "unit_tick" if is_office(option) else None
+            field: str | None = None
+            if POST.match(option):
+                field = "position_tick"
+            elif is_office(option):
+                field = "unit_tick"
             texts = [shown(row.values[index]).strip() for row in rows if index < len(row.values)] if field else []
             if field and option not in HEADINGS.values() and are_marks(texts):
                 ticks[index] = Column(
@@ -147,7 +163,7 @@ def _with_ticks(table: Table) -> Table:
                 has_marks |= any(texts)
         if has_marks and len(ticks) > 1:
             columns = [*(column for column in table.columns if column.at not in ticks), *ticks.values()]
-            header_rows = [*table.header_rows, *[first_row.number] * skipped]
+            header_rows = [*table.header_rows, first_row.number] if skipped else [*table.header_rows]
             return replace(table, columns=columns, rows=table.rows[skipped:], header_rows=header_rows)
     return table
 

@@ -77,9 +77,9 @@ def _is_same(line: StaffLine, other: StaffLine) -> bool:
     field_pairs = ((line.email, other.email), (line.position, other.position), (line.unit, other.unit))
     if any(first and second and canonical(first) != canonical(second) for first, second in field_pairs):
         return False
-    return (line.start or dt.date.min) <= (other.end or dt.date.max) and (other.start or dt.date.min) <= (
-        line.end or dt.date.max
-    )
+    starts_before_other_ends = (line.start or dt.date.min) <= (other.end or dt.date.max)
+    ends_after_other_starts = (other.start or dt.date.min) <= (line.end or dt.date.max)
+    return starts_before_other_ends and ends_after_other_starts
 
 
 @dataclass(frozen=True, slots=True)

@@ -68,7 +68,8 @@ class PeopleReader:
         left_out, findings = columns_left_out(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
-        self._table, self._sheet = table, table.sheet
+        self._table = table
+        self._sheet = table.sheet
         self._tally = tally
         self._fields = {
             column.field: table.of_field(column.field) for column in table.columns if column.field in heads.HEADINGS
@@ -87,7 +88,9 @@ class PeopleReader:
         self._filled = filled_down(table.sheet)
         self._dittos = Dittos()
         # Positions, offices and dates repeat in most rows.
-        self._tidy, self._read_date, self._with_level = cache(tidy), cache(read_cell), cache(with_level)
+        self._tidy = cache(tidy)
+        self._read_date = cache(read_cell)
+        self._with_level = cache(with_level)
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_of_all()
         self._month_first = {
@@ -122,14 +125,17 @@ class PeopleReader:
     def _records(self) -> list[Row | str]:
         """Return one row for each record, and between them the offices that group headings name."""
         records: list[Row | str] = []
-        is_signed, next_number, hidden = False, 0, self._sheet.hidden_columns
+        is_signed = False
+        next_number = 0
+        hidden = self._sheet.hidden_columns
         for row in self._table.rows:
             texts = {
                 index: text
                 for index, cell in enumerate(row.values)
                 if index not in hidden and (text := self._tidy(shown(cell)))
             }
-            cell_texts, heading = list(texts.values()), None
+            cell_texts = list(texts.values())
+            heading = None
             is_signed = is_signature(cell_texts, is_signed=is_signed) or (
                 is_signer(cell_texts) and self._names.isdisjoint(texts)
             )
@@ -175,7 +181,8 @@ class PeopleReader:
         if joined_row is None or not self._tally.may_join(row, number_column):
             return None
         self._tally.assign(row, RowRole.DATA)
-        at, other = (Place(self._sheet.name, one.number) for one in (row, above))
+        at = Place(self._sheet.name, row.number)
+        other = Place(self._sheet.name, above.number)
         self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
         return joined_row
 
@@ -257,7 +264,8 @@ class PeopleReader:
             self.findings.append(Finding(code=Code.ROW_UNUSED, at=at, text=text))
 
     def _line(self, row: Row, at: Place, name: str, row_values: Said) -> StaffLine:
-        position, unit = row_values.get(heads.POSITION), row_values.get(heads.UNIT) or row_values.get(heads.GROUP)
+        position = row_values.get(heads.POSITION)
+        unit = row_values.get(heads.UNIT) or row_values.get(heads.GROUP)
         if heads.NAME_POSITION in row_values or (position is None and not self._at(heads.POSITION)):
             name, trailing_position = split_position(name)
             position = position or trailing_position
@@ -377,7 +385,8 @@ def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, 
         field == heads.NUMBER and index < len(values) and values[index] for index, field in fields.items()
     )
     for index, text in texts.items():
-        before, field = shown(values[index]).strip(), fields.get(index)
+        before = shown(values[index]).strip()
+        field = fields.get(index)
         if is_ditto(text) or is_ditto(before) or field in {heads.NUMBER, heads.TITLE, heads.FIRST}:
             return None
         if field in {heads.NAME, heads.NAME_POSITION}:
