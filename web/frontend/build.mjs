@@ -8,24 +8,24 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { brotliCompress, constants, gzip } from "node:zlib";
 
-const here = dirname(fileURLToPath(import.meta.url));
-const out = resolve(process.argv[2] ?? join(here, "../static/dist"));
-const modules = join(here, "node_modules");
+const frontendDir = dirname(fileURLToPath(import.meta.url));
+const outputDir = resolve(process.argv[2] ?? join(frontendDir, "../static/dist"));
+const modules = join(frontendDir, "node_modules");
 
-rmSync(out, { recursive: true, force: true });
-mkdirSync(out, { recursive: true });
+rmSync(outputDir, { recursive: true, force: true });
+mkdirSync(outputDir, { recursive: true });
 const manifest = {};
 
 function writeHashed(name, content) {
   const hash = createHash("sha256").update(content).digest("hex").slice(0, 10).toUpperCase();
   const [stem, extension] = [name.slice(0, name.lastIndexOf(".")), name.slice(name.lastIndexOf("."))];
   const file = `${stem}-${hash}${extension}`;
-  writeFileSync(join(out, file), content);
+  writeFileSync(join(outputDir, file), content);
   manifest[name] = file;
 }
 
-// Bootstrap's ready-made CSS knows a dark theme by attribute only. Officials' machines say by system setting what they
-// want, and an attribute would need a script that runs before the first paint: so those rules move into a media query.
+// Bootstrap selects its dark theme by attribute, which would need a script that runs before the first
+// paint. This plugin moves the dark rules into a media query, so that they follow the system setting.
 const darkBySystem = {
   name: "dark-by-system",
   setup(esbuild) {
@@ -43,8 +43,8 @@ const darkBySystem = {
   },
 };
 
-// The editor of expressions writes its style into the page, which the content policy refuses. Into sheets that scripts make
-// it writes, too, but only where it stands in a shadow.
+// The expression editor injects a <style> element, which the Content Security Policy blocks. This plugin
+// makes it use constructed style sheets, which it otherwise does only inside a shadow root.
 const styleBySheet = {
   name: "style-by-sheet",
   setup(esbuild) {
@@ -57,7 +57,7 @@ const styleBySheet = {
 };
 
 const result = await build({
-  absWorkingDir: here,
+  absWorkingDir: frontendDir,
   entryPoints: {
     app: "src/app/index.js",
     answered: "src/app/answered.js",
@@ -85,7 +85,7 @@ const result = await build({
     chapter: "src/css/chapter-editor.css",
     workspace: "src/css/workspace.css",
   },
-  outdir: out,
+  outdir: outputDir,
   entryNames: "[name]-[hash]",
   assetNames: "[name]-[hash]",
   bundle: true,
@@ -99,7 +99,7 @@ const result = await build({
   plugins: [darkBySystem, styleBySheet],
 });
 
-const logical = {
+const manifestNames = {
   app: "app.js",
   answered: "answered.js",
   viewer: "viewer.js",
@@ -129,13 +129,13 @@ const logical = {
 for (const [path, output] of Object.entries(result.metafile.outputs)) {
   const file = basename(path);
   if (output.entryPoint) {
-    manifest[logical[file.slice(0, file.lastIndexOf("-"))]] = file;
+    manifest[manifestNames[file.slice(0, file.lastIndexOf("-"))]] = file;
   } else {
     manifest[file.replace(/-[A-Z0-9]{8}(\.\w+)$/, "$1")] = file;
   }
 }
 
-const symbols = readFileSync(join(here, "src/icons.txt"), "utf8").split(/\s+/).filter(Boolean).sort().map((name) => {
+const symbols = readFileSync(join(frontendDir, "src/icons.txt"), "utf8").split(/\s+/).filter(Boolean).sort().map((name) => {
   const svg = readFileSync(join(modules, "bootstrap-icons/icons", `${name}.svg`), "utf8");
   const body = svg.slice(svg.indexOf(">") + 1, svg.lastIndexOf("</svg>")).replace(/\s*\n\s*/g, "");
   return `<symbol id="${name}" viewBox="0 0 16 16">${body}</symbol>`;
@@ -155,7 +155,7 @@ const texts = [...shipped].sort().map((name) => {
   const text = licence ? readFileSync(join(folder, licence), "utf8").trim() : `Licence: ${license}`;
   return `${name} ${version} (${license})\n${"-".repeat(72)}\n${text}\n`;
 });
-writeFileSync(join(out, "third-party-licences.txt"), texts.join("\n\n"));
+writeFileSync(join(outputDir, "third-party-licences.txt"), texts.join("\n\n"));
 manifest["third-party-licences.txt"] = "third-party-licences.txt";
 
 // Brotli's highest quality would add five seconds to each build, and save less than a tenth more.
@@ -164,13 +164,13 @@ const compressors = {
   br: (content) => promisify(brotliCompress)(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }),
 };
 await Promise.all(
-  readdirSync(out)
+  readdirSync(outputDir)
     .filter((file) => /\.(css|js|svg|txt)$/.test(file))
     .flatMap((file) =>
       Object.entries(compressors).map(async ([suffix, compress]) => {
-        writeFileSync(join(out, `${file}.${suffix}`), await compress(readFileSync(join(out, file))));
+        writeFileSync(join(outputDir, `${file}.${suffix}`), await compress(readFileSync(join(outputDir, file))));
       }),
     ),
 );
 
-writeFileSync(join(out, "manifest.json"), `${JSON.stringify(manifest, Object.keys(manifest).sort(), 2)}\n`);
+writeFileSync(join(outputDir, "manifest.json"), `${JSON.stringify(manifest, Object.keys(manifest).sort(), 2)}\n`);

@@ -1,4 +1,4 @@
-// Shows what the push service brings, also while no page is open, and opens what it is about.
+// A service worker that shows push notifications, even with no page open, and opens their link on click.
 self.addEventListener("push", (event) => {
   const { title, body, url, tag } = event.data.json();
   event.waitUntil(self.registration.showNotification(title, { body, tag, data: url, icon: "/static/mark.svg" }));

@@ -1,11 +1,11 @@
-// A poster, a summary on one page, or the picture beside a link; sys.inputs.said has all texts (notices.py).
+// A poster, a one-page summary or a link preview image. notices.py supplies the texts in sys.inputs.said.
 #let said = json(bytes(sys.inputs.said))
 #let brand = rgb("#0f5c62")
 #set document(title: said.title.replace("\u{200b}", ""))
 #set text(font: "Sarabun", lang: "th", size: 12pt, top-edge: 1em, bottom-edge: -0.3em)
 #set par(leading: 0.25em, spacing: 0.6em)
 
-// Each Thai word stands between two U+200B, and stays together.
+// Each Thai word is enclosed in U+200B, and is not broken.
 #let kept(words) = for (at, part) in words.split("\u{200b}").enumerate() { if calc.odd(at) { box(part) } else { part } }
 #let headline = kept(said.headline.replace(" ", "\n", count: 1))
 #let qr(width) = image(bytes(said.qr), format: "png", scaling: "pixelated", width: width)
@@ -14,7 +14,7 @@
   let columns = if is-labelled { (1fr, 3fr) } else { (3fr, 2fr) }
   table(columns: columns, stroke: (x: none, y: 0.4pt + luma(190)), inset: 4pt, ..cells.map(kept))
 }
-// What is too long for the page is made smaller, never cut.
+// Scales down content that is too long for the page.
 #let fitted(body) = layout(room => {
   let whole = block(width: room.width, breakable: false, body)
   let height = measure(whole).height

@@ -1,16 +1,17 @@
-// Notes that the server has answered what unsent.js keeps. It runs before a page is drawn: the page may be left before its other scripts run.
+// Marks the form submissions stored by unsent.js that this page is the response to. The script runs before
+// rendering, because the user may leave before the other scripts run.
 
 try {
-  const CLOCKS_DIFFER = 20;
-  const askedAt = Date.now() - performance.now();
-  // On a busy machine a page is hidden so late that Back to it would seem to be its answer.
+  const CLOCK_TOLERANCE_MS = 20;
+  const requestedAt = Date.now() - performance.now();
+  // A busy machine can hide a page so late that going Back to it would look like the response to its form.
   const type = performance.getEntriesByType("navigation")[0]?.type;
   // A reload from the error page has the type "navigate", and cannot answer a form that was never sent.
-  const isBack = (one) => type === "back_forward" || (one.onlyHere && (type === "reload" || !one.returned));
-  const answers = (one) => askedAt < one.at + CLOCKS_DIFFER && !(isBack(one) && one.page === location.pathname + location.search);
-  const note = (one) => (answers(one) ? { ...one, answeredBy: location.pathname } : one);
-  const kept = JSON.parse(sessionStorage.getItem("unsent"));
-  if (kept) sessionStorage.setItem("unsent", JSON.stringify(kept.map(note)));
+  const isBack = (submission) => type === "back_forward" || (submission.onlyHere && (type === "reload" || !submission.returned));
+  const isAnswered = (submission) => requestedAt < submission.at + CLOCK_TOLERANCE_MS && !(isBack(submission) && submission.page === location.pathname + location.search);
+  const markIfAnswered = (submission) => (isAnswered(submission) ? { ...submission, answeredBy: location.pathname } : submission);
+  const submissions = JSON.parse(sessionStorage.getItem("unsent"));
+  if (submissions) sessionStorage.setItem("unsent", JSON.stringify(submissions.map(markIfAnswered)));
 } catch {
   // the browser allows no storage
 }

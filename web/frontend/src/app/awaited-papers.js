@@ -1,6 +1,6 @@
-// Enables a task's decisions as soon as the documents for which they wait are printed.
+// Enables a task's decision buttons once the documents that they require have been generated.
 
-export function startAwaitedPapers() {
+export function startPendingDocuments() {
   document.addEventListener("htmx:afterSettle", () => {
     const notice = document.querySelector("[data-task-wait]");
     if (!notice?.querySelector("[data-papers=ready], [data-papers=waived]")) return;

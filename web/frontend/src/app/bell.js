@@ -1,33 +1,34 @@
-// Asks whether something new was told: every 15 seconds while somebody works on the page, once a minute while it only
-// lies open, never while it is hidden. The answer is empty (204) when nothing has changed. Says what is new politely.
+// Polls for notifications: every 15 seconds while the user is active, once a minute while idle, and never
+// while the page is hidden. The server returns 204 if nothing changed. A higher count is announced to
+// screen readers.
 
-const SOON = 15_000;
-const LATER = 60_000;
-const RESTS_AFTER = 120_000;
+const ACTIVE_INTERVAL_MS = 15_000;
+const IDLE_INTERVAL_MS = 60_000;
+const IDLE_AFTER_MS = 120_000;
 
 export function startBell(htmx) {
   if (!document.querySelector("[data-bell]")) return;
-  let asked = Date.now();
-  let touched = Date.now();
-  for (const sign of ["pointerdown", "pointermove", "keydown", "scroll"]) {
-    document.addEventListener(sign, () => { touched = Date.now(); }, { passive: true, capture: true });
+  let lastPollAt = Date.now();
+  let lastActivityAt = Date.now();
+  for (const eventName of ["pointerdown", "pointermove", "keydown", "scroll"]) {
+    document.addEventListener(eventName, () => { lastActivityAt = Date.now(); }, { passive: true, capture: true });
   }
-  const ask = () => {
+  const pollIfDue = () => {
     const bell = document.querySelector("[data-bell]");
-    const pause = Date.now() - touched < RESTS_AFTER ? SOON : LATER;
-    if (!bell || document.visibilityState !== "visible" || Date.now() - asked < pause - 1_000) return;
-    asked = Date.now();
+    const pause = Date.now() - lastActivityAt < IDLE_AFTER_MS ? ACTIVE_INTERVAL_MS : IDLE_INTERVAL_MS;
+    if (!bell || document.visibilityState !== "visible" || Date.now() - lastPollAt < pause - 1_000) return;
+    lastPollAt = Date.now();
     htmx.trigger(bell, "bell-refresh");
   };
-  window.setInterval(ask, SOON);
-  document.addEventListener("visibilitychange", ask);
+  window.setInterval(pollIfDue, ACTIVE_INTERVAL_MS);
+  document.addEventListener("visibilitychange", pollIfDue);
 
   let count = Number(document.querySelector("[data-bell]").dataset.count);
   document.addEventListener("htmx:load", (event) => {
     const bell = event.target.closest?.("[data-bell]");
     if (!bell) return;
-    const now = Number(bell.dataset.count);
-    if (now > count) document.querySelector("[data-bell-said]").textContent = bell.querySelector("[data-bell-words]").textContent;
-    count = now;
+    const newCount = Number(bell.dataset.count);
+    if (newCount > count) document.querySelector("[data-bell-said]").textContent = bell.querySelector("[data-bell-words]").textContent;
+    count = newCount;
   });
 }

@@ -1,18 +1,18 @@
-// A file that is chosen and not added yet is never left behind in silence: whatever would leave it waits, and says why.
+// Blocks any action that would discard a file that is selected but not yet uploaded, and explains why.
 
-import { OF_A_PROXY } from "./line.js";
+import { PROXY_ERROR_STATUSES } from "./line.js";
 
 export function startChosenFiles() {
   document.addEventListener(
     "submit",
     (event) => {
-      if (event.target.method === "dialog" || !holdsBack(event.target, document)) return;
+      if (event.target.method === "dialog" || !blockForPendingFile(event.target, document)) return;
       event.preventDefault();
       event.stopImmediatePropagation();
     },
     true,
   );
-  window.addEventListener("beforeunload", (event) => chosenIn(document) && event.preventDefault());
+  window.addEventListener("beforeunload", (event) => findPendingFileInput(document) && event.preventDefault());
 
   document.addEventListener("click", ({ target }) => {
     const form = target.closest("[data-chosen-drop]")?.form;
@@ -27,40 +27,41 @@ export function startChosenFiles() {
     if (target.matches("form:has([data-chosen]) [type=file]")) target.form.querySelector("[data-chosen]").hidden = true;
   });
 
-  // Unlike a draft, a file does not go again when the line is back.
-  const tellBroken = ({ target }) => {
-    const input = target.matches("form[data-upload]") && chosenIn(target);
-    if (input) tell(input, "broken");
+  // Unlike a draft, a file is not resent automatically when the connection returns.
+  const reportFailedUpload = ({ target }) => {
+    const input = target.matches("form[data-upload]") && findPendingFileInput(target);
+    if (input) showNotice(input, "broken");
   };
-  document.addEventListener("htmx:sendError", tellBroken);
-  document.addEventListener("htmx:responseError", (event) => OF_A_PROXY.has(event.detail.xhr.status) && tellBroken(event));
+  document.addEventListener("htmx:sendError", reportFailedUpload);
+  document.addEventListener("htmx:responseError", (event) => PROXY_ERROR_STATUSES.has(event.detail.xhr.status) && reportFailedUpload(event));
   document.addEventListener("click", ({ target }) => target.closest("[data-chosen-again]")?.form.requestSubmit());
   document.addEventListener("htmx:beforeRequest", ({ target }) => {
     if (target.matches("form[data-upload]:has([data-chosen])")) target.querySelector("[data-chosen]").hidden = true;
   });
 }
 
-function chosenIn(part) {
+function findPendingFileInput(part) {
   return [...part.querySelectorAll("form:has([data-chosen]) [type=file]")].find((input) => input.files.length > 0);
 }
 
-// Says at the file that it is not added, where `sender` would replace the `part` of the page that holds it.
-export function holdsBack(sender, part) {
-  const input = !sender.matches("form[data-upload]") && chosenIn(part);
+// Returns true and shows a warning if `sender` would replace a `part` of the page that holds a file not
+// yet uploaded.
+export function blockForPendingFile(sender, part) {
+  const input = !sender.matches("form[data-upload]") && findPendingFileInput(part);
   if (!input) return false;
   document.querySelector("dialog[open]")?.close();
-  const notice = tell(input, "chosen");
+  const notice = showNotice(input, "chosen");
   notice.focus({ preventScroll: true });
   notice.scrollIntoView({ block: "center", behavior: "instant" });
   return true;
 }
 
-function tell(input, what) {
+function showNotice(input, messageKey) {
   const notice = input.form.querySelector("[data-chosen]");
   const names = [...input.files].map((file) => file.name).join(", ");
-  const again = notice.querySelector("[data-chosen-again]");
-  notice.querySelector("p").textContent = notice.dataset[what].replace("{name}", () => names);
-  again.hidden = what !== "broken" && (notice.hidden || again.hidden);
+  const retryButton = notice.querySelector("[data-chosen-again]");
+  notice.querySelector("p").textContent = notice.dataset[messageKey].replace("{name}", () => names);
+  retryButton.hidden = messageKey !== "broken" && (notice.hidden || retryButton.hidden);
   notice.hidden = false;
   for (let fold = notice.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
   return notice;

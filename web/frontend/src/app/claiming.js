@@ -1,21 +1,22 @@
-// Whoever takes a task goes on at its first field: the page that follows is a new one, and would begin at its top.
+// Focuses the first field of a task on the page that loads after the user claims it.
 
-const TAKEN = "task-taken";
+const STORAGE_KEY = "task-taken";
 const CONTROLS = "input:not([type=hidden]), select, textarea, button";
 
 export function startClaiming() {
   document.addEventListener("submit", (event) => {
-    if (event.target.matches("[data-claim]")) sessionStorage.setItem(TAKEN, event.target.dataset.claim);
+    if (event.target.matches("[data-claim]")) sessionStorage.setItem(STORAGE_KEY, event.target.dataset.claim);
   });
 
-  const task = sessionStorage.getItem(TAKEN);
+  const task = sessionStorage.getItem(STORAGE_KEY);
   if (task === null) return;
-  sessionStorage.removeItem(TAKEN);
+  sessionStorage.removeItem(STORAGE_KEY);
   const form = document.getElementById(`task-form-${task}`);
   if (form) firstField(form)?.focus();
 }
 
-// Of a form that asks nothing it is the button; of choices the one that is chosen, as with the tab key.
+// Returns the first usable field, or the button if there is none. In a radio group, prefers the checked
+// option.
 function firstField(form) {
   const usable = [...form.querySelectorAll(CONTROLS)].filter(
     (control) => !control.matches(":disabled, [readonly], details:not([open]) *") && control.getClientRects().length > 0,

@@ -5,33 +5,33 @@ export function startDiagrams() {
     for (const { isIntersecting, target } of entries) {
       if (!isIntersecting || target.dataset.state) continue;
       observer.unobserve(target);
-      show(target);
+      loadViewer(target);
     }
   });
-  const find = (root) => {
+  const observeDiagrams = (root) => {
     for (const element of root.querySelectorAll?.("[data-diagram]") ?? []) {
       if (!element.dataset.state) observer.observe(element);
     }
   };
-  find(document);
-  document.addEventListener("diagram-pick", pick);
-  document.addEventListener("click", look);
+  observeDiagrams(document);
+  document.addEventListener("diagram-pick", selectClickedStep);
+  document.addEventListener("click", revealInDiagrams);
   document.addEventListener("htmx:load", (event) => {
-    find(event.target.parentNode ?? document);
-    const told = event.target.closest?.("[data-diagram-tokens]"); // a table that has changed: so has the diagram above
-    if (told) renew(told.dataset.diagramTokens);
+    observeDiagrams(event.target.parentNode ?? document);
+    const tokenTable = event.target.closest?.("[data-diagram-tokens]"); // a reloaded table carries the new tokens
+    if (tokenTable) updateTokens(tokenTable.dataset.diagramTokens);
   });
 }
 
-function renew(tokens) {
+function updateTokens(tokens) {
   const diagram = document.querySelector("[data-diagram]");
   if (!diagram || diagram.dataset.tokens === tokens) return;
   diagram.dataset.tokens = tokens;
   diagram.dispatchEvent(new Event("tokens"));
 }
 
-// A list `data-diagram-pick` takes the step that is clicked; a box with `data-element` is ticked by a click on its step.
-function pick(event) {
+// Ticks the clicked step's checkbox (`data-element`), or selects the step in the `data-diagram-pick` list.
+function selectClickedStep(event) {
   const box = document.querySelector(`[data-element="${CSS.escape(event.detail)}"]`);
   const list = document.querySelector("[data-diagram-pick]");
   if (box) box.checked = true;
@@ -41,7 +41,7 @@ function pick(event) {
 }
 
 // A button `data-look` leads to its shape in the diagrams of its section, and a button `data-highlight` to its path.
-function look(event) {
+function revealInDiagrams(event) {
   const button = event.target.closest?.("button[data-look], button[data-highlight]");
   const diagrams = button?.closest("section").querySelectorAll("[data-diagram]") ?? [];
   for (const diagram of diagrams) {
@@ -52,7 +52,7 @@ function look(event) {
   diagrams[0]?.scrollIntoView({ block: "center" });
 }
 
-async function show(element) {
+async function loadViewer(element) {
   element.dataset.state = "loading";
   const { viewerScript, viewerStyle } = document.documentElement.dataset;
   try {

@@ -2,18 +2,18 @@
 import decodeQR from "qr/decode.js";
 
 const desk = document.querySelector("[data-door]");
-const [field, camera, video, failed, noCamera] = ["#scan", "[data-camera]", "video", "[data-failed]", "[data-no-camera]"].map((one) => desk.querySelector(one));
+const [field, camera, video, failed, noCamera] = ["#scan", "[data-camera]", "video", "[data-failed]", "[data-no-camera]"].map((selector) => desk.querySelector(selector));
 const results = desk.querySelector("[data-results]");
-const SHOWN = 4;
+const MAX_RESULTS = 4;
 const pending = [];
 
-function show(html) {
-  const answer = new DOMParser().parseFromString(html, "text/html");
-  const result = answer.querySelector("[data-result]");
-  desk.querySelector("[data-count]").replaceWith(answer.querySelector("[data-count]"));
+function showResult(html) {
+  const page = new DOMParser().parseFromString(html, "text/html");
+  const result = page.querySelector("[data-result]");
+  desk.querySelector("[data-count]").replaceWith(page.querySelector("[data-count]"));
   for (const [index, old] of [...results.children].entries()) {
-    const isSearch = [old, result].some((one) => one.dataset.result === "search");
-    if (index >= SHOWN - 1 || isSearch || old.dataset.invitee === result.dataset.invitee) old.remove();
+    const isSearch = [old, result].some((entry) => entry.dataset.result === "search");
+    if (index >= MAX_RESULTS - 1 || isSearch || old.dataset.invitee === result.dataset.invitee) old.remove();
     else old.querySelector("form")?.remove(); // earlier scans stay readable, but only the newest has buttons
   }
   results.prepend(result);
@@ -26,7 +26,7 @@ async function sendNext() {
     const options = { method: "POST", body: pending[0], headers: { "X-Fragment": "1" }, redirect: "error" };
     const response = await fetch(field.form.action, { ...options, signal: AbortSignal.timeout(10_000) });
     if (!response.ok) throw new Error(response.statusText);
-    show(await response.text());
+    showResult(await response.text());
     pending.shift();
     failed.hidden = true;
     if (pending.length) sendNext();
@@ -71,7 +71,7 @@ window.addEventListener("keydown", (event) => {
 }, true);
 
 const context = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
-let last = { code: "", at: 0 };
+let lastScan = { code: "", at: 0 };
 let timer;
 
 function readFrame() {
@@ -79,8 +79,8 @@ function readFrame() {
   try {
     context.drawImage(video, 0, 0);
     const code = decodeQR(context.getImageData(0, 0, video.videoWidth, video.videoHeight));
-    if (code !== last.code || Date.now() - last.at > 3000) send(field.form, field.name, code);
-    last = { code, at: Date.now() };
+    if (code !== lastScan.code || Date.now() - lastScan.at > 3000) send(field.form, field.name, code);
+    lastScan = { code, at: Date.now() };
   } catch {
     // This frame has no readable code.
   }

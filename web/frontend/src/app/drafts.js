@@ -1,8 +1,9 @@
-// Keeps what is typed: htmx saves while typing; here the fields that the server wants hidden, and the last save on leaving.
-import { isCut } from "./line.js";
-import { hasArrived } from "./unsent.js";
+// Tracks drafts, which htmx saves during typing. Hides the fields that the server lists, and saves once
+// more on leaving.
+import { isDisconnected } from "./line.js";
+import { markReceived } from "./unsent.js";
 
-const LONGEST_WAIT = 3000; // for a save that hangs
+const SAVE_TIMEOUT_MS = 3000; // for a save that hangs
 
 export function startDrafts() {
   // A refused save that names the colleague who holds the task is shown like any other state of the draft.
@@ -10,21 +11,21 @@ export function startDrafts() {
     if (detail.target.matches(".draft-state") && detail.xhr.getResponseHeader("HX-Reswap")) detail.shouldSwap = true;
   });
 
-  // Changes so far, and how many of them the server has: what is on its way when the page is left may never arrive.
-  const changed = new WeakMap();
-  const kept = new WeakMap();
-  const sending = new WeakMap();
-  const typedInto = new WeakMap();
-  const onTheWay = new Set();
-  const held = new Map(); // by which button a form is to be sent as soon as the save before it is through
-  const following = new Map(); // by draft: the other form or link of its task, and how that goes once all is saved
+  // Edits and saved edits are counted per form, because a request in flight may be lost when the user leaves.
+  const editCounts = new WeakMap();
+  const savedCounts = new WeakMap();
+  const sentCounts = new WeakMap();
+  const lastEditedFields = new WeakMap();
+  const formsSaving = new Set();
+  const deferredSubmitters = new Map(); // per form: the button to submit with once the current save ends
+  const deferredActions = new Map(); // per form: the submit or click to repeat once the draft is saved
 
   document.addEventListener("input", (event) => {
     const form = event.target.closest("form[data-draft]");
     if (!form) return;
-    changed.set(form, (changed.get(form) ?? 0) + 1);
-    typedInto.set(form, event.target.closest(".field"));
-    tellUnsaved(form);
+    editCounts.set(form, (editCounts.get(form) ?? 0) + 1);
+    lastEditedFields.set(form, event.target.closest(".field"));
+    showUnsaved(form);
   });
 
   document.addEventListener("htmx:beforeRequest", (event) => {
@@ -34,51 +35,51 @@ export function startDrafts() {
       event.preventDefault(); // all that is typed goes with the form itself
       return;
     }
-    sending.set(form, changed.get(form));
-    onTheWay.add(form);
+    sentCounts.set(form, editCounts.get(form));
+    formsSaving.add(form);
   });
 
   document.addEventListener("htmx:afterRequest", (event) => {
     const form = event.target.closest?.("form[data-draft]");
     if (!form) return;
-    onTheWay.delete(form);
-    queueMicrotask(() => sendHeld(form)); // htmx tells only after this that the line is cut
-    const next = following.get(form);
-    tellEnded(form, typedInto.get(form));
+    formsSaving.delete(form);
+    queueMicrotask(() => submitDeferred(form)); // htmx reports a lost connection after this event
+    const next = deferredActions.get(form);
+    showTaskEnded(form, lastEditedFields.get(form));
     if (!event.detail.successful) {
-      kept.delete(form); // a beacon has fared no better
-      tellFailed(form);
-      following.delete(form); // the page stays, with what is typed and why it was not saved
+      savedCounts.delete(form); // assume that any beacon failed too
+      showSaveFailed(form);
+      deferredActions.delete(form); // the page stays, with what is typed and why it was not saved
       next?.other.closest("dialog")?.close();
       return;
     }
-    kept.set(form, sending.get(form));
-    if (changed.get(form) !== kept.get(form)) {
-      tellUnsaved(form);
+    savedCounts.set(form, sentCounts.get(form));
+    if (editCounts.get(form) !== savedCounts.get(form)) {
+      showUnsaved(form);
       return;
     }
-    following.delete(form);
+    deferredActions.delete(form);
     if (form.querySelector(".draft-state [role=alert]")) {
       next?.other.closest("dialog")?.close();
       return;
     }
-    hasArrived(form);
+    markReceived(form);
     next?.go();
   });
 
   document.addEventListener("line-back", () => {
     for (const form of document.querySelectorAll("form[data-draft]")) {
-      if (changed.get(form) !== kept.get(form)) form.dispatchEvent(new Event("change", { bubbles: true }));
+      if (editCounts.get(form) !== savedCounts.get(form)) form.dispatchEvent(new Event("change", { bubbles: true }));
     }
   });
 
-  // Uniting, handing over, giving back and printing take the draft that the server has: that is saved first.
+  // Merging, reassigning, releasing and printing use the server's copy of the draft, so save it first.
   const afterDraft = (event, other, go) => {
     const form = other?.closest("[data-task]")?.querySelector("form[data-draft]");
-    if (!form || changed.get(form) === kept.get(form)) return;
+    if (!form || editCounts.get(form) === savedCounts.get(form)) return;
     event.preventDefault();
     event.stopImmediatePropagation();
-    following.set(form, { other, go: () => go(other) });
+    deferredActions.set(form, { other, go: () => go(other) });
     form.dispatchEvent(new Event("change", { bubbles: true }));
   };
   const send = (event) =>
@@ -87,22 +88,23 @@ export function startDrafts() {
   document.addEventListener("submit", send, true);
   document.addEventListener("click", open, true);
 
-  // A form that overtakes its own save would not know that version, and take it for another window's.
-  const sendHeld = (form) => {
-    if (!held.has(form)) return;
-    const button = held.get(form);
-    held.delete(form);
+  // Submitting waits for a save in progress. Otherwise the new draft version would look like another
+  // window's edit.
+  const submitDeferred = (form) => {
+    if (!deferredSubmitters.has(form)) return;
+    const button = deferredSubmitters.get(form);
+    deferredSubmitters.delete(form);
     form.requestSubmit(button);
   };
   document.addEventListener(
     "submit",
     (event) => {
       const form = event.target;
-      if (!onTheWay.has(form)) return;
+      if (!formsSaving.has(form)) return;
       event.preventDefault();
       event.stopImmediatePropagation();
-      if (!held.has(form)) setTimeout(() => onTheWay.delete(form) && sendHeld(form), LONGEST_WAIT);
-      held.set(form, event.submitter);
+      if (!deferredSubmitters.has(form)) setTimeout(() => formsSaving.delete(form) && submitDeferred(form), SAVE_TIMEOUT_MS);
+      deferredSubmitters.set(form, event.submitter);
     },
     true,
   );
@@ -118,7 +120,7 @@ export function startDrafts() {
     }
   });
 
-  // What was pasted, or came back for its stale token, is no less typed than the rest.
+  // Values that were pasted, or returned because of an expired token, count as edits.
   document.addEventListener("htmx:load", (event) => {
     for (const filled of event.target.querySelectorAll("form[data-draft] :is([data-filled], [data-stale])")) {
       filled.dispatchEvent(new Event("input", { bubbles: true }));
@@ -126,13 +128,13 @@ export function startDrafts() {
   });
 
   const saveNow = () => {
-    if (isCut()) return; // a beacon would be lost without a word; leaving is asked about instead
+    if (isDisconnected()) return; // a beacon would fail silently; the user is warned on leaving instead
     for (const form of document.querySelectorAll("form[data-draft]")) {
-      if (changed.get(form) === kept.get(form) || form.dataset.sent) continue;
-      kept.set(form, changed.get(form));
+      if (editCounts.get(form) === savedCounts.get(form) || form.dataset.sent) continue;
+      savedCounts.set(form, editCounts.get(form));
       const values = new FormData(form);
       if (navigator.sendBeacon(form.dataset.draft, values)) continue;
-      kept.delete(form); // too much for a beacon: it goes the usual way, as long as the page is there
+      savedCounts.delete(form); // too much for a beacon: it goes the usual way, as long as the page is there
       form.dispatchEvent(new Event("change", { bubbles: true }));
     }
   };
@@ -146,20 +148,21 @@ export function startDrafts() {
   });
   window.addEventListener("beforeunload", (event) => {
     saveNow();
-    const isUnsaved = (form) => changed.get(form) !== kept.get(form) && !form.dataset.sent;
+    const isUnsaved = (form) => editCounts.get(form) !== savedCounts.get(form) && !form.dataset.sent;
     if ([...document.querySelectorAll("form[data-draft]")].some(isUnsaved)) event.preventDefault();
   });
 }
 
-// "Saved" must never stand beside what is not; a choice between two drafts stays until it is made.
-function tellUnsaved(form) {
+// Shows the "unsaved" status, unless an alert such as a conflict between two drafts is displayed.
+function showUnsaved(form) {
   const state = form.querySelector(".draft-state");
   if (!state || state.querySelector("[role=alert]") || state.textContent === state.dataset.unsaved) return;
   state.textContent = state.dataset.unsaved;
 }
 
-// That the task has ended or a colleague has it is said again at the field: a telephone's keyboard covers the edges of the page.
-function tellEnded(form, field) {
+// Repeats beside the field that the task has ended or a colleague has it, since a phone's keyboard can
+// hide the status.
+function showTaskEnded(form, field) {
   const ended = form.querySelector("[data-draft-ended]");
   if (!ended) form.querySelector(".ended-here")?.remove();
   if (!ended || !field?.isConnected || field.previousElementSibling?.matches(".ended-here")) return;
@@ -170,7 +173,7 @@ function tellEnded(form, field) {
   notice.scrollIntoView({ block: "nearest", behavior: "instant" });
 }
 
-function tellFailed(form) {
+function showSaveFailed(form) {
   const state = form.querySelector(".draft-state");
   if (state && state.textContent === state.dataset.unsaved) state.textContent = document.documentElement.dataset.notSaved;
 }

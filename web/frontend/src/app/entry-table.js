@@ -1,28 +1,28 @@
-// A list that is a table: Enter and the arrows lead through its rows, and below the last typed row there is always a free one.
+// Editable tables in forms. Enter and the arrow keys move between rows, and an empty row is kept at the end.
 import { addRow, INPUTS } from "./lists.js";
 
 export function startEntryTables() {
   document.addEventListener("keydown", (event) => {
     const cell = event.target.closest?.("[data-entry-table] td");
-    const step = cell && !event.isComposing && !event.altKey && !event.shiftKey ? stepOf(event) : 0;
+    const step = cell && !event.isComposing && !event.altKey && !event.shiftKey ? rowOffsetForKey(event) : 0;
     if (!step) return;
     event.preventDefault();
     const row = cell.parentElement;
-    if (step > 0 && [...row.querySelectorAll("input:not([type]), textarea")].some((input) => input.value)) keepOneFree(row);
+    if (step > 0 && [...row.querySelectorAll("input:not([type]), textarea")].some((input) => input.value)) ensureEmptyRow(row);
     const next = step > 0 ? row.nextElementSibling : row.previousElementSibling;
-    // Whoever has ended a long text begins the next row at its start.
-    const goal = event.ctrlKey || event.metaKey ? next?.querySelector("td:not(.entry-number)") : next?.cells[cell.cellIndex];
-    focusIn(goal);
+    // Ctrl+Enter moves to the first field of the next row.
+    const targetCell = event.ctrlKey || event.metaKey ? next?.querySelector("td:not(.entry-number)") : next?.cells[cell.cellIndex];
+    focusIn(targetCell);
   });
 
   document.addEventListener("input", (event) => {
     const row = event.target.closest?.("[data-entry-table] [data-list-row]");
-    if (row) keepOneFree(row);
-    settleRemarks();
+    if (row) ensureEmptyRow(row);
+    updateRemarks();
   });
-  settleRemarks();
+  updateRemarks();
 
-  // The page comes back with what was pasted: the keyboard goes on in that table.
+  // When the page reloads after a paste, focus the table that was filled.
   window.addEventListener("pageshow", () => {
     const list = document.querySelector("[data-list]:has([data-filled]):has([data-entry-table])");
     if (!list) return;
@@ -31,34 +31,35 @@ export function startEntryTables() {
   });
 }
 
-// What a paste has left empty is marked, and its remark stays, until it is filled in or its row is taken out.
-function settleRemarks() {
+// Marks the cells that a paste left empty, and shows their remarks until they are filled or removed.
+function updateRemarks() {
   for (const list of document.querySelectorAll("[data-list]:has([data-about])")) {
-    const typed = new FormData(list.closest("form"));
+    const formData = new FormData(list.closest("form"));
     for (const remark of list.querySelectorAll("[data-about]")) {
       const inputs = remark.dataset.about.split(" ").flatMap((name) => document.getElementsByName(name)[0] ?? []);
-      for (const input of inputs) input.closest("td")?.classList.toggle("is-open", !typed.get(input.name));
-      remark.hidden = inputs.every((input) => typed.get(input.name));
+      for (const input of inputs) input.closest("td")?.classList.toggle("is-open", !formData.get(input.name));
+      remark.hidden = inputs.every((input) => formData.get(input.name));
     }
   }
 }
 
-function focusIn(cell, how) {
-  (cell?.querySelector("input[type=radio]:checked") ?? cell?.querySelector(INPUTS))?.focus(how);
+function focusIn(cell, options) {
+  (cell?.querySelector("input[type=radio]:checked") ?? cell?.querySelector(INPUTS))?.focus(options);
 }
 
-function keepOneFree(row) {
+function ensureEmptyRow(row) {
   const list = row.closest("[data-list]");
   if (!row.nextElementSibling && list.querySelector("template")) addRow(list);
 }
 
-// The arrows stay with a list of choices, and with a long text until its edge.
-function stepOf({ key, target, ctrlKey, metaKey }) {
+// Returns 1 (down), -1 (up) or 0. A select handles arrow keys itself, as does a textarea until the caret
+// is at its edge.
+function rowOffsetForKey({ key, target, ctrlKey, metaKey }) {
   if (!target.matches(INPUTS)) return 0;
-  const isLong = target.matches("textarea");
-  if (key === "Enter") return isLong && !ctrlKey && !metaKey ? 0 : 1;
+  const isTextarea = target.matches("textarea");
+  if (key === "Enter") return isTextarea && !ctrlKey && !metaKey ? 0 : 1;
   if (target.matches("select") || ctrlKey || metaKey) return 0;
-  if (key === "ArrowDown") return !isLong || target.selectionStart === target.value.length ? 1 : 0;
-  if (key === "ArrowUp") return !isLong || target.selectionEnd === 0 ? -1 : 0;
+  if (key === "ArrowDown") return !isTextarea || target.selectionStart === target.value.length ? 1 : 0;
+  if (key === "ArrowUp") return !isTextarea || target.selectionEnd === 0 ? -1 : 0;
   return 0;
 }

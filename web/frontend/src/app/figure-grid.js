@@ -18,7 +18,7 @@ export function startFigureGrids() {
     const text = event.clipboardData.getData("text/plain").replace(/\r?\n$/, "");
     if (!/[\t\n]/.test(text)) return;
     event.preventDefault();
-    const placed = place(linesOf(text), event.target.closest("td")).filter(([, value]) => value && value !== NOT_ASKED);
+    const placed = mapToInputs(linesOf(text), event.target.closest("td")).filter(([, value]) => value && value !== NOT_ASKED);
     const notice = event.target.closest("[data-figures]").querySelector("[data-paste-refused]");
     notice.hidden = placed.every(([input]) => input);
     if (!notice.hidden) return notice.scrollIntoView({ block: "center" });
@@ -39,12 +39,12 @@ export function startFigureGrids() {
 }
 
 // Returns pairs of input and text. Whole rows of the workbook go to the row with their code.
-function place(lines, cell) {
+function mapToInputs(lines, cell) {
   const rows = [...cell.closest("tbody").rows];
   const byCode = new Map(rows.map((row) => [row.dataset.code, row]));
-  const fill = (row, column, texts) => texts.map((text, at) => [inputAt(row, column + at), text]);
+  const fill = (row, column, texts) => texts.map((text, offset) => [inputAt(row, column + offset), text]);
   if (!lines.some(([code]) => byCode.has(code))) {
-    return lines.flatMap((texts, at) => fill(rows[cell.parentElement.sectionRowIndex + at], cell.cellIndex, texts));
+    return lines.flatMap((texts, offset) => fill(rows[cell.parentElement.sectionRowIndex + offset], cell.cellIndex, texts));
   }
   const withoutHeadings = lines.filter((texts) => !texts[FIRST_ANSWER.workbook]?.endsWith("]"));
   return withoutHeadings.flatMap((texts) => fill(byCode.get(texts[0]), FIRST_ANSWER.page, texts.slice(FIRST_ANSWER.workbook)));

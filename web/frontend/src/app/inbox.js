@@ -1,5 +1,5 @@
-// The two panes of the inbox on a wide screen: a row opens beside the list, the address keeps what is open.
-import { holdsBack } from "./chosen-files.js";
+// On wide screens, opens a task beside the inbox list and stores the open task in the URL.
+import { blockForPendingFile } from "./chosen-files.js";
 
 const WIDE = "(min-width: 62rem)";
 
@@ -8,7 +8,7 @@ export function startInbox(htmx) {
   if (!pane) return;
   const rows = () => [...document.querySelectorAll("[data-task-row]:has([data-task-link])")];
 
-  const mark = (current) => {
+  const markOpenRow = (current) => {
     for (const row of rows()) {
       row.classList.toggle("is-open", row === current);
       const link = row.querySelector("a[data-task-link]");
@@ -44,8 +44,8 @@ export function startInbox(htmx) {
 
   const open = async (row, { focus = true, keep = true } = {}) => {
     const link = row.querySelector("a[data-task-link]");
-    if (holdsBack(link, pane)) return;
-    mark(row);
+    if (blockForPendingFile(link, pane)) return;
+    markOpenRow(row);
     await load(link);
     if (!link.hasAttribute("aria-current")) return;
     if (keep) {

@@ -1,10 +1,10 @@
-// The script of every page: htmx, keyboard, drafts, inbox; each works on what the server has rendered.
+// The entry point loaded on every page. Each module enhances HTML that the server has rendered.
 import htmx from "htmx.org";
-import { startBegin } from "./begin.js";
+import { startOneTimeLink } from "./begin.js";
 import { startBell } from "./bell.js";
 import { startBoard } from "./board.js";
 import { startChosenFiles } from "./chosen-files.js";
-import { startAwaitedPapers } from "./awaited-papers.js";
+import { startPendingDocuments } from "./awaited-papers.js";
 import { startClaiming } from "./claiming.js";
 import { startCountedBoxes } from "./counted-boxes.js";
 import { startDialogs } from "./dialogs.js";
@@ -19,7 +19,7 @@ import { startInbox } from "./inbox.js";
 import { startSearch } from "./search.js";
 import { startKeyboard } from "./keyboard.js";
 import { startLengths } from "./lengths.js";
-import { startLine } from "./line.js";
+import { startConnectionMonitor } from "./line.js";
 import { startLists } from "./lists.js";
 import { startSessions } from "./sessions.js";
 import { startRecordSearch } from "./record-search.js";
@@ -49,14 +49,14 @@ startErrors();
 startPolling();
 startWholeWords();
 startUnsent();
-startLine(); // before all that send forms
+startConnectionMonitor(); // must precede the other modules that submit forms
 startChosenFiles();
 startLengths();
 startSizes();
 startPasswords();
 startProgress();
 startClipboard();
-startBegin();
+startOneTimeLink();
 startSessions();
 startDialogs();
 startDrafts();
@@ -84,4 +84,4 @@ startTabs();
 startTaskDetails();
 startPush();
 startClaiming();
-startAwaitedPapers();
+startPendingDocuments();

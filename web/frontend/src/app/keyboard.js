@@ -5,7 +5,7 @@ import { openSearch } from "./search.js";
 const TYPING = "input:not([type=checkbox]):not([type=radio]), textarea, select, [contenteditable]";
 
 export function startKeyboard() {
-  let waitsForPlace = 0;
+  let gotoPressedAt = 0;
 
   document.addEventListener("keydown", (event) => {
     if (document.body.dataset.shortcuts !== "on") return;
@@ -13,19 +13,19 @@ export function startKeyboard() {
     if (event.target.closest(TYPING) || document.querySelector("dialog[open]")) return;
 
     if (event.code === "KeyG" && !event.shiftKey) {
-      waitsForPlace = event.timeStamp;
+      gotoPressedAt = event.timeStamp;
       return;
     }
-    if (waitsForPlace && event.timeStamp - waitsForPlace < 1500) {
-      waitsForPlace = 0;
-      const place = document.querySelector(`[data-goto="${event.code}"]`);
-      if (place) {
+    if (gotoPressedAt && event.timeStamp - gotoPressedAt < 1500) {
+      gotoPressedAt = 0;
+      const destination = document.querySelector(`[data-goto="${event.code}"]`);
+      if (destination) {
         event.preventDefault();
-        place.click();
+        destination.click();
         return;
       }
     }
-    waitsForPlace = 0;
+    gotoPressedAt = 0;
 
     if (event.code === "Slash") {
       event.preventDefault();
@@ -39,7 +39,7 @@ export function startKeyboard() {
       event.preventDefault();
       return;
     }
-    if (chooseInLine(event)) return;
+    if (chooseInRow(event)) return;
     const target = document.querySelector(`[data-shortcut="${event.code}"]:not([disabled])`);
     if (target && (target.closest("[data-claim]")?.parentElement ?? target).getClientRects().length > 0) {
       event.preventDefault();
@@ -49,18 +49,18 @@ export function startKeyboard() {
   });
 }
 
-// Where each line has choices of its own, a digit chooses in the present line and goes on; Enter sends them all.
-function chooseInLine(event) {
-  const line = event.target.closest("[data-keyed-line]") ?? document.querySelector("[data-keyed-line]");
-  if (!line) return false;
-  const send = line.closest("form").querySelector("[type=submit]");
-  const choice = line.querySelector(`[data-line-key="${event.code.replace(/^(Digit|Numpad)/, "")}"]`);
-  if (event.key === "Enter" && event.target === line) send.click();
-  else if (!choice || event.repeat || event.target === send) return false;
+// In a list with choices per row, a digit selects a choice and moves to the next row. Enter submits the form.
+function chooseInRow(event) {
+  const row = event.target.closest("[data-keyed-line]") ?? document.querySelector("[data-keyed-line]");
+  if (!row) return false;
+  const submitButton = row.closest("form").querySelector("[type=submit]");
+  const choice = row.querySelector(`[data-line-key="${event.code.replace(/^(Digit|Numpad)/, "")}"]`);
+  if (event.key === "Enter" && event.target === row) submitButton.click();
+  else if (!choice || event.repeat || event.target === submitButton) return false;
   else if (choice.matches(TYPING)) choice.focus();
   else {
     choice.click();
-    const next = line.nextElementSibling ?? send;
+    const next = row.nextElementSibling ?? submitButton;
     next.focus();
     next.scrollIntoView({ block: "center" });
   }
@@ -68,12 +68,12 @@ function chooseInLine(event) {
   return true;
 }
 
-// j and k walk over whatever the page calls its rows; Enter then opens the focused link as everywhere.
+// Moves the focus to the next (j) or previous (k) row link.
 function move(step) {
   const links = [...document.querySelectorAll("[data-row-link]")].filter((link) => link.getClientRects().length > 0);
   if (links.length === 0) return;
-  const now = links.indexOf(document.activeElement);
-  const current = now >= 0 ? now : links.findIndex((link) => link.hasAttribute("aria-current"));
+  const focusedIndex = links.indexOf(document.activeElement);
+  const current = focusedIndex >= 0 ? focusedIndex : links.findIndex((link) => link.hasAttribute("aria-current"));
   const next = links[Math.min(links.length - 1, Math.max(0, current + step))];
   next.focus();
   next.scrollIntoView({ block: "nearest" });

@@ -1,23 +1,23 @@
-// No limit cuts in silence. A browser drops what is pasted beyond `maxlength` without a word, so texts have `data-longest`
-// instead, and searches get it when they are entered: all stays, the field says that it is too long, and the form waits.
+// Browsers silently truncate text pasted beyond `maxlength`, so fields use `data-longest` instead (search
+// fields get it on focus). The text is kept, the field shows an error, and the form cannot be submitted.
 
-const SHORT = 10; // days, years and codes: what does not fit there is seen at once
+const SHORT_FIELD_LENGTH = 10; // days, years and codes, where truncation is obvious
 
 export function startLengths() {
-  const lift = ({ target: field }) => {
-    if (!(field.maxLength > SHORT) || field.type === "password") return;
+  const replaceMaxLength = ({ target: field }) => {
+    if (!(field.maxLength > SHORT_FIELD_LENGTH) || field.type === "password") return;
     field.dataset.longest = field.maxLength;
     field.removeAttribute("maxlength");
   };
-  document.addEventListener("focusin", lift);
-  document.addEventListener("drop", lift, true);
-  document.addEventListener("input", ({ target }) => target.dataset?.longest && tell(target));
+  document.addEventListener("focusin", replaceMaxLength);
+  document.addEventListener("drop", replaceMaxLength, true);
+  document.addEventListener("input", ({ target }) => target.dataset?.longest && flagIfTooLong(target));
   document.addEventListener(
     "submit",
     (event) => {
       if (event.submitter?.formNoValidate) return;
-      const shown = [...event.target.querySelectorAll("[data-longest]")].filter((field) => field.offsetParent);
-      const [first] = shown.filter(tell);
+      const visibleFields = [...event.target.querySelectorAll("[data-longest]")].filter((field) => field.offsetParent);
+      const [first] = visibleFields.filter(flagIfTooLong);
       if (!first) return;
       event.preventDefault();
       event.stopImmediatePropagation();
@@ -29,12 +29,12 @@ export function startLengths() {
 
 const notes = new WeakMap();
 
-// Says beside a field whether it holds too much, and answers that.
-function tell(field) {
-  const longest = Number(field.dataset.longest);
-  const length = field.value.length > longest ? [...field.value.trim()].length : 0;
+// Returns whether the field's value is too long, and shows or clears its error.
+function flagIfTooLong(field) {
+  const limit = Number(field.dataset.longest);
+  const length = field.value.length > limit ? [...field.value.trim()].length : 0;
   notes.get(field)?.remove();
-  if (length <= longest) {
+  if (length <= limit) {
     if (notes.delete(field)) field.removeAttribute("aria-invalid");
     return false;
   }
@@ -43,7 +43,7 @@ function tell(field) {
   note.setAttribute("role", "status");
   note.textContent = document.documentElement.dataset.tooLong
     .replace("{length}", length.toLocaleString("en"))
-    .replace("{limit}", longest.toLocaleString("en"));
+    .replace("{limit}", limit.toLocaleString("en"));
   (field.closest(".with-unit") ?? field).after(note);
   field.setAttribute("aria-invalid", "true");
   notes.set(field, note);

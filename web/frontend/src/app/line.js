@@ -1,62 +1,63 @@
-// The line to the server: while it is known to be cut no form leaves the page, and it is asked until it is back.
+// Monitors the connection to the server. While it is down, blocks form submissions and polls until it
+// returns.
 
-const ASKS_EVERY = 3000;
+const RETRY_INTERVAL_MS = 3000;
 const TIMEOUT = 15000;
-export const OF_A_PROXY = new Set([502, 504]); // it answers for a server that does not
+export const PROXY_ERROR_STATUSES = new Set([502, 504]); // a proxy's statuses for an unreachable server
 
-let cut = false;
-let asking = null;
+let isOffline = false;
+let retryTimer = null;
 let checked = false;
 
-export const isCut = () => cut;
+export const isDisconnected = () => isOffline;
 
-export function startLine() {
+export function startConnectionMonitor() {
   const notice = document.querySelector("#offline-notice");
   if (!notice) return;
-  const held = Object.assign(document.createElement("div"), { id: "held-notice", className: "notice notice-due mt-3", role: "alert", hidden: true });
+  const blockedNotice = Object.assign(document.createElement("div"), { id: "held-notice", className: "notice notice-due mt-3", role: "alert", hidden: true });
 
-  const learn = (isBack) => {
-    const wasCut = cut;
-    cut = !isBack;
-    notice.hidden = isBack || !!document.querySelector("[data-keep-unsent]"); // such a form is not saved automatically
-    clearTimeout(asking);
-    if (cut) asking = setTimeout(ask, ASKS_EVERY);
-    else if (wasCut) document.dispatchEvent(new Event("line-back"));
+  const setOnline = (isOnline) => {
+    const wasOffline = isOffline;
+    isOffline = !isOnline;
+    notice.hidden = isOnline || !!document.querySelector("[data-keep-unsent]"); // such a form is not saved automatically
+    clearTimeout(retryTimer);
+    if (isOffline) retryTimer = setTimeout(checkConnection, RETRY_INTERVAL_MS);
+    else if (wasOffline) document.dispatchEvent(new Event("line-back"));
   };
-  const ask = async () => {
-    const answer = await fetch(notice.dataset.ask, { method: "HEAD", cache: "no-store", signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
-    learn(answer !== null && !OF_A_PROXY.has(answer.status));
+  const checkConnection = async () => {
+    const response = await fetch(notice.dataset.ask, { method: "HEAD", cache: "no-store", signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
+    setOnline(response !== null && !PROXY_ERROR_STATUSES.has(response.status));
   };
-  document.addEventListener("htmx:sendError", () => learn(false));
-  document.addEventListener("htmx:beforeOnLoad", (event) => learn(!OF_A_PROXY.has(event.detail.xhr.status)));
+  document.addEventListener("htmx:sendError", () => setOnline(false));
+  document.addEventListener("htmx:beforeOnLoad", (event) => setOnline(!PROXY_ERROR_STATUSES.has(event.detail.xhr.status)));
 
-  // What was held is not sent by itself: whoever decided may have left the desk by then.
-  const tell = (words) => {
-    held.textContent = words;
-    held.hidden = false;
+  // A blocked form is not resubmitted automatically, because the user may have left the desk.
+  const showNotice = (message) => {
+    blockedNotice.textContent = message;
+    blockedNotice.hidden = false;
   };
-  document.addEventListener("line-back", () => held.hidden || tell(notice.dataset.back));
+  document.addEventListener("line-back", () => blockedNotice.hidden || showNotice(notice.dataset.back));
   document.addEventListener(
     "submit",
     async (event) => {
       const form = event.target;
       if (!form.matches("[method=post]:not([hx-post]), [data-draft]")) return;
-      held.hidden = true;
+      blockedNotice.hidden = true;
       // Reports are typed in the field, so the connection is tested before they leave the page.
-      if (!cut && (checked || !form.matches("[data-keep-unsent]") && !form.querySelector("[data-keep-on-device]"))) return;
+      if (!isOffline && (checked || !form.matches("[data-keep-unsent]") && !form.querySelector("[data-keep-on-device]"))) return;
       event.preventDefault();
       event.stopImmediatePropagation();
-      if (!cut) await ask();
-      if (!cut) {
+      if (!isOffline) await checkConnection();
+      if (!isOffline) {
         checked = true;
         form.requestSubmit(event.submitter);
         checked = false;
         return;
       }
-      form.after(held);
-      tell(notice.dataset.held);
-      held.scrollIntoView({ block: "center" });
-      ask();
+      form.after(blockedNotice);
+      showNotice(notice.dataset.held);
+      blockedNotice.scrollIntoView({ block: "center" });
+      checkConnection();
     },
     true,
   );

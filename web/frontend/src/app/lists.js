@@ -1,9 +1,9 @@
-// Adds, moves and removes rows of a list in a form; the row to copy comes from the server in a <template>. Lines of a
-// table that are pasted into a field of the list go to the box for them, and from there into their rows.
+// Adds, moves and removes the rows of a list in a form. New rows are copied from a <template>. A pasted
+// table is submitted through the list's paste box, and the server turns it into rows.
 import { copiedTable, copiedText } from "./copied-table.js";
 
 export const INPUTS = "input:not([type=hidden]), select, textarea";
-const ROW = "__row__";
+const ROW_ID_PLACEHOLDER = "__row__";
 
 export function startLists() {
   document.addEventListener("click", (event) => {
@@ -20,28 +20,28 @@ export function startLists() {
 
 function pasteText(event) {
   const text = !event.defaultPrevented && event.target.matches?.("textarea:not([data-paste] *)") && event.clipboardData && copiedText(event.clipboardData);
-  if (text && document.execCommand("insertText", false, text)) event.preventDefault(); // so Ctrl+Z takes it back
+  if (text && document.execCommand("insertText", false, text)) event.preventDefault(); // Ctrl+Z can undo this
 }
 
 function pasteLines(event) {
-  const box = event.target.closest?.("[data-list]")?.querySelector("[data-paste]");
-  if (!box || !event.clipboardData) return;
+  const pasteBox = event.target.closest?.("[data-list]")?.querySelector("[data-paste]");
+  if (!pasteBox || !event.clipboardData) return;
   const inCell = event.target.closest("[data-entry-table]") !== null;
   const plain = event.clipboardData.getData("text/plain");
   const table = copiedTable(event.clipboardData);
   const text = table || plain;
   // Paragraphs and numbered lists are one long text; only a table leaves the cell.
   const isCells = table || (inCell && !event.clipboardData.getData("text/html") && /[^\s.)•-]\t/.test(plain));
-  if (event.target.matches("textarea") ? !isCells || !(inCell || box.contains(event.target)) : !/[\t\n]/.test(text.trim())) return;
+  if (event.target.matches("textarea") ? !isCells || !(inCell || pasteBox.contains(event.target)) : !/[\t\n]/.test(text.trim())) return;
   event.preventDefault();
-  box.open = true;
-  const at = box.querySelector("[data-pasted-at]");
-  if (at) at.value = inCell ? event.target.name : "";
-  box.querySelector("textarea").value = text;
-  box.querySelector("button").click(); // the server knows the rows, and how people write dates
+  pasteBox.open = true;
+  const positionInput = pasteBox.querySelector("[data-pasted-at]");
+  if (positionInput) positionInput.value = inCell ? event.target.name : "";
+  pasteBox.querySelector("textarea").value = text;
+  pasteBox.querySelector("button").click(); // the server parses the rows and dates
 }
 
-// The server takes the rows in the order in which they stand.
+// The server reads the rows in document order.
 function moveUp(button) {
   const row = button.closest("[data-list-row]");
   row.previousElementSibling?.before(row);
@@ -54,7 +54,7 @@ export function addRow(list) {
   const ids = [...rows.querySelectorAll('input[type="hidden"][name$=":row"]')].map((input) => Number(input.value.slice(1)));
   const next = `n${Math.max(-1, ...ids) + 1}`;
   const copy = document.createElement("template");
-  copy.innerHTML = list.querySelector("template").innerHTML.replaceAll(ROW, next);
+  copy.innerHTML = list.querySelector("template").innerHTML.replaceAll(ROW_ID_PLACEHOLDER, next);
   const row = copy.content.querySelector("[data-list-row]");
   rows.append(row);
   return row;
@@ -66,5 +66,5 @@ function removeRow(row) {
   const next = row.nextElementSibling ?? row.previousElementSibling;
   row.remove();
   (next?.querySelector(INPUTS) ?? rows).focus();
-  form?.dispatchEvent(new Event("input", { bubbles: true })); // the draft must forget it too
+  form?.dispatchEvent(new Event("input", { bubbles: true })); // saves the removal in the draft
 }

@@ -1,4 +1,5 @@
-// Passwords can be seen while they are typed, and are hidden again before the form leaves: browsers keep typed text.
+// Lets users reveal a password while typing. It is masked again on submit, because browsers remember text
+// fields.
 export function startPasswords() {
   for (const choice of document.querySelectorAll("[data-show-typed]")) {
     const form = choice.closest("form");

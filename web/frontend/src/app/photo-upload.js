@@ -7,25 +7,25 @@ const TEMPORARY = new Set([408, 429, 502, 503, 504]);
 
 // Returns the server's answer, whose message is empty once the photograph is stored.
 export async function sendPhoto(url, file, onWaiting) {
-  const body = await prepare(file);
+  const body = await buildFormData(file);
   const headers = { Accept: "application/json", "X-CSRFToken": document.querySelector('meta[name="csrf-token"]').content };
-  const answer = await persist(url, onWaiting, { method: "POST", body, headers });
-  if (![200, 422].includes(answer.status)) throw new Error(`The server answered ${answer.status}.`);
-  return JSON.parse(answer.text);
+  const response = await persist(url, onWaiting, { method: "POST", body, headers });
+  if (![200, 422].includes(response.status)) throw new Error(`The server answered ${response.status}.`);
+  return JSON.parse(response.text);
 }
 
 export async function persist(url, onWaiting, options = {}) {
   for (;;) {
-    const answer = await fetch(url, { ...options, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
-    const text = await answer?.text().catch(() => undefined);
-    if (text !== undefined && !TEMPORARY.has(answer.status)) return { status: answer.status, text };
+    const response = await fetch(url, { ...options, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
+    const text = await response?.text().catch(() => undefined);
+    if (text !== undefined && !TEMPORARY.has(response.status)) return { status: response.status, text };
     onWaiting();
     await new Promise((resolve) => setTimeout(resolve, RETRY_AFTER));
   }
 }
 
 // A file that the browser cannot decode is sent as it is, so that the server can name the cause.
-async function prepare(file) {
+async function buildFormData(file) {
   const bytes = await file.arrayBuffer();
   const shrunk = await shrink(file).catch(() => null);
   const body = new FormData();
@@ -48,10 +48,10 @@ async function shrink(file) {
 // Returns the segment of a JPEG file that says where and when it was taken.
 function exifOf(bytes) {
   const view = new DataView(bytes);
-  for (let at = 2; at + 8 <= view.byteLength && view.getUint8(at) === 0xff; ) {
-    const end = at + 2 + view.getUint16(at + 2);
-    if (view.getUint16(at) === 0xffe1 && view.getUint32(at + 4) === 0x45786966) return bytes.slice(at + 4, end);
-    at = end;
+  for (let offset = 2; offset + 8 <= view.byteLength && view.getUint8(offset) === 0xff; ) {
+    const end = offset + 2 + view.getUint16(offset + 2);
+    if (view.getUint16(offset) === 0xffe1 && view.getUint32(offset + 4) === 0x45786966) return bytes.slice(offset + 4, end);
+    offset = end;
   }
   return "";
 }

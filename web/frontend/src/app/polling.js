@@ -11,7 +11,7 @@ export function startPolling() {
   const resend = new WeakMap();
   const paused = new Set();
 
-  const onAnswer = (event) => {
+  const onResponse = (event) => {
     const { elt, xhr } = event.detail;
     const isOfSession = isSessionProblem((name) => xhr.getResponseHeader(name));
     if (elt !== event.currentTarget || !(isOfSession || DENIED.has(xhr.status))) return;
@@ -24,7 +24,7 @@ export function startPolling() {
     const { elt, issueRequest } = event.detail;
     if (!elt.matches(POLLS)) return;
     resend.set(elt, issueRequest);
-    elt.addEventListener("htmx:beforeOnLoad", onAnswer); // on the element: it may leave the page before its answer arrives
+    elt.addEventListener("htmx:beforeOnLoad", onResponse); // on the element: it may leave the page before its answer arrives
     if (isSignedOut()) paused.add(elt);
     if (paused.has(elt)) event.preventDefault();
   });
@@ -45,7 +45,7 @@ export function startPolling() {
 // Sends one poll for a script that does not use htmx. Returns null while polls are paused or the server is unreachable.
 export async function poll(url, { headers, ...options }) {
   if (isSignedOut()) return null;
-  const answer = await fetch(url, { ...options, headers: { ...headers, ...HEADERS }, redirect: "manual" }).catch(() => null);
-  if (answer && (answer.type === "opaqueredirect" || isSessionProblem((name) => answer.headers.get(name)))) reportSessionProblem();
-  return answer;
+  const response = await fetch(url, { ...options, headers: { ...headers, ...HEADERS }, redirect: "manual" }).catch(() => null);
+  if (response && (response.type === "opaqueredirect" || isSessionProblem((name) => response.headers.get(name)))) reportSessionProblem();
+  return response;
 }

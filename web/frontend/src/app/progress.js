@@ -1,31 +1,31 @@
-// Shows that something is under way: a line on top while parts load, and the pressed button's own words while a form is sent.
+// Shows a progress bar during requests, and a busy label on the button that submitted a form.
 
-async function save(link) {
-  const answer = await fetch(link.href, { redirect: "manual" });
-  if (!answer.ok) {
-    location.assign(answer.type === "opaqueredirect" ? link.dataset.failed : link.href); // which says why
+async function downloadFile(link) {
+  const response = await fetch(link.href, { redirect: "manual" });
+  if (!response.ok) {
+    location.assign(response.type === "opaqueredirect" ? link.dataset.failed : link.href); // which says why
     return;
   }
-  const name = /filename\*=UTF-8''([^;]+)/i.exec(answer.headers.get("Content-Disposition"))?.[1] ?? "";
+  const name = /filename\*=UTF-8''([^;]+)/i.exec(response.headers.get("Content-Disposition"))?.[1] ?? "";
   const file = document.createElement("a");
-  file.href = URL.createObjectURL(await answer.blob());
+  file.href = URL.createObjectURL(await response.blob());
   file.download = decodeURIComponent(name);
   file.click();
   setTimeout(() => URL.revokeObjectURL(file.href), 60_000);
 }
 
 export function startProgress() {
-  let open = 0;
-  const pressed = new Map(); // buttons that say what is under way, with their own words
-  const change = (by) => {
-    open = Math.max(0, open + by);
-    document.documentElement.classList.toggle("is-loading", open > 0);
+  let activeRequests = 0;
+  const busyButtons = new Map(); // maps each button to its original label
+  const adjustRequestCount = (delta) => {
+    activeRequests = Math.max(0, activeRequests + delta);
+    document.documentElement.classList.toggle("is-loading", activeRequests > 0);
   };
   document.addEventListener("htmx:beforeRequest", (event) => {
-    if (!event.target.closest("[data-quiet]")) change(1);
+    if (!event.target.closest("[data-quiet]")) adjustRequestCount(1);
   });
   document.addEventListener("htmx:afterRequest", (event) => {
-    if (!event.target.closest("[data-quiet]")) change(-1);
+    if (!event.target.closest("[data-quiet]")) adjustRequestCount(-1);
   });
 
   document.addEventListener("submit", (event) => {
@@ -33,7 +33,7 @@ export function startProgress() {
     if (event.defaultPrevented || form.matches("[hx-post]:not([data-draft]), [hx-get]") || form.method === "dialog") return;
     if (form.matches("[data-downloads]") || event.submitter?.matches("[data-downloads]")) return; // the page stays, and the browser shows how far the file is
     if (form.dataset.sent) {
-      event.preventDefault(); // the second press of an impatient finger
+      event.preventDefault(); // ignore a repeated click
       return;
     }
     form.dataset.sent = "yes";
@@ -41,30 +41,30 @@ export function startProgress() {
     const { submitter } = event;
     if (submitter?.dataset.busy) {
       setTimeout(() => {
-        pressed.set(submitter, [...submitter.childNodes]);
+        busyButtons.set(submitter, [...submitter.childNodes]);
         submitter.textContent = submitter.dataset.busy;
         submitter.setAttribute("aria-busy", "true");
       }, 400);
     }
   });
 
-  // A file that is made while one waits: its link says so until the file has come.
+  // A link to a file that is generated on demand shows a busy label until the download arrives.
   document.addEventListener("click", async (event) => {
     const link = event.target.closest("a[data-busy]");
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     if (link.hasAttribute("aria-busy")) return;
-    const words = [...link.childNodes];
+    const originalLabel = [...link.childNodes];
     link.textContent = link.dataset.busy;
     link.setAttribute("aria-busy", "true");
-    change(1);
+    adjustRequestCount(1);
     try {
-      await save(link);
+      await downloadFile(link);
     } catch {
-      location.assign(link.href); // the browser says what is wrong with the line
+      location.assign(link.href); // lets the browser show the network error
     } finally {
-      change(-1);
-      link.replaceChildren(...words);
+      adjustRequestCount(-1);
+      link.replaceChildren(...originalLabel);
       link.removeAttribute("aria-busy");
     }
   });
@@ -73,10 +73,10 @@ export function startProgress() {
   window.addEventListener("pageshow", () => {
     document.documentElement.classList.remove("is-loading");
     for (const form of document.querySelectorAll("form[data-sent]")) delete form.dataset.sent;
-    for (const [button, words] of pressed) {
-      button.replaceChildren(...words);
+    for (const [button, originalLabel] of busyButtons) {
+      button.replaceChildren(...originalLabel);
       button.removeAttribute("aria-busy");
     }
-    pressed.clear();
+    busyButtons.clear();
   });
 }

@@ -1,8 +1,8 @@
 // The grid of a plan's projects: keyboard, paste from Excel, running totals and ticks for bulk changes.
 import { FIELD, inputAt, linesOf, moveByKey } from "./grid-cells.js";
 
-const baseOf = (field) => field.parentElement.querySelector("[type=hidden]")?.value ?? "";
-const isEdited = (field) => field.value !== baseOf(field);
+const savedValue = (field) => field.parentElement.querySelector("[type=hidden]")?.value ?? "";
+const isEdited = (field) => field.value !== savedValue(field);
 
 export function startProjectGrid() {
   document.querySelectorAll("form[data-ticks]").forEach(startTicks);
@@ -23,7 +23,7 @@ export function startProjectGrid() {
     if (!event.target.matches(FIELD) || event.isComposing) return;
     if (event.key === "Enter") event.preventDefault();
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
-    if (event.key === "Escape") fill([[event.target, baseOf(event.target)]]);
+    if (event.key === "Escape") fill([[event.target, savedValue(event.target)]]);
     moveByKey(event);
   });
 
@@ -64,16 +64,16 @@ export function startProjectGrid() {
 // Shift and a click tick a range.
 function startTicks(form) {
   const boxes = [...form.querySelectorAll("[name=uid]:not([data-singly])")];
-  const all = form.querySelector("[data-tick-all]");
+  const selectAll = form.querySelector("[data-tick-all]");
   let previous = -1;
-  (all.closest("label[hidden]") ?? all).hidden = false;
+  (selectAll.closest("label[hidden]") ?? selectAll).hidden = false;
   form.addEventListener("click", ({ target, shiftKey }) => {
-    const at = boxes.indexOf(target);
-    if (at < 0 && target !== all) return;
-    const from = shiftKey && previous >= 0 ? previous : at;
-    for (const box of at < 0 ? boxes : boxes.slice(Math.min(from, at), Math.max(from, at) + 1)) box.checked = target.checked;
-    previous = at;
-    all.checked = boxes.every((box) => box.checked);
+    const index = boxes.indexOf(target);
+    if (index < 0 && target !== selectAll) return;
+    const from = shiftKey && previous >= 0 ? previous : index;
+    for (const box of index < 0 ? boxes : boxes.slice(Math.min(from, index), Math.max(from, index) + 1)) box.checked = target.checked;
+    previous = index;
+    selectAll.checked = boxes.every((box) => box.checked);
   });
 }
 
@@ -81,7 +81,7 @@ function startTicks(form) {
 function showTotals(form, edited) {
   const differences = new Map();
   const footer = form.querySelector("tfoot tr");
-  for (const field of edited.filter((one) => one.matches("input"))) {
+  for (const field of edited.filter((field) => field.matches("input"))) {
     const [row, column] = [field.closest("tr"), field.closest("td").cellIndex];
     let project = row;
     while (project.matches(".is-activity")) project = project.previousElementSibling;
@@ -89,12 +89,12 @@ function showTotals(form, edited) {
     if (project === row || !isEdited(inputAt(project, column))) {
       totals.add(project.lastElementChild).add(footer.cells[column]).add(footer.lastElementChild);
     }
-    const difference = satangOf(field.value) - (satangOf(baseOf(field)) || 0);
+    const difference = satangOf(field.value) - (satangOf(savedValue(field)) || 0);
     for (const total of totals) differences.set(total, (differences.get(total) ?? 0) + difference);
   }
   for (const total of form.querySelectorAll("[data-sum]")) {
     const { sum } = total.dataset;
-    total.textContent = differences.has(total) ? baht(satangOf(sum) + differences.get(total)) : sum || "–";
+    total.textContent = differences.has(total) ? formatBaht(satangOf(sum) + differences.get(total)) : sum || "–";
   }
 }
 
@@ -104,6 +104,6 @@ function satangOf(text) {
   return /^(\d*|\d{1,3}(,\d{3})+)(\.\d{1,2})?$/.test(digits) ? Math.round(Number(digits.replaceAll(",", "")) * 100) : NaN;
 }
 
-function baht(satang) {
+function formatBaht(satang) {
   return Number.isSafeInteger(satang) ? (satang / 100).toLocaleString("en", { minimumFractionDigits: satang % 100 ? 2 : 0 }) : "…";
 }

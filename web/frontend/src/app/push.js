@@ -1,16 +1,16 @@
-// The button "tell me in this browser": asks the browser for its address at the push service and sends it with the form.
+// Subscribes this browser to push notifications and submits the subscription with the form.
 export function startPush() {
   const form = document.querySelector("[data-push]");
   if (!form) return;
-  const missing = document.querySelector("[data-push-missing]");
+  const unsupportedNotice = document.querySelector("[data-push-missing]");
   if (!("serviceWorker" in navigator) || !("PushManager" in window)) {
     if (!isApple()) return;
-    missing.hidden = true;
+    unsupportedNotice.hidden = true;
     document.querySelector("[data-push-apple]").hidden = false;
     return;
   }
   form.hidden = false;
-  missing.hidden = true;
+  unsupportedNotice.hidden = true;
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     try {
@@ -28,17 +28,17 @@ export function startPush() {
 }
 
 async function subscribe(manager, key) {
-  const wanted = { userVisibleOnly: true, applicationServerKey: key };
+  const options = { userVisibleOnly: true, applicationServerKey: key };
   try {
-    return await manager.subscribe(wanted);
+    return await manager.subscribe(options);
   } catch (error) {
     if (error.name !== "InvalidStateError") throw error;
     await (await manager.getSubscription())?.unsubscribe(); // it was for a key that this system no longer has
-    return manager.subscribe(wanted);
+    return manager.subscribe(options);
   }
 }
 
-// An iPad says that it is a Mac; no Mac can be touched.
+// An iPad identifies itself as a Mac, but a Mac has no touch screen.
 function isApple() {
   return /iPhone|iPad|iPod/.test(navigator.userAgent) || (navigator.platform === "MacIntel" && navigator.maxTouchPoints > 1);
 }

@@ -11,10 +11,10 @@ const rows = () => [...document.querySelectorAll("tbody[data-ranked]")];
 const rowOf = (uid) => document.getElementById(`project-${uid}`);
 const uidOf = (row) => row.dataset.ranked;
 
-const waiting = []; // moves that the server has not confirmed; the first one is being sent
+const pendingMoves = []; // moves that the server has not confirmed; the first one is being sent
 const undoable = [];
-let confirmed = []; // the saved order
-let moves = 0;
+let savedOrder = []; // the saved order
+let moveCount = 0;
 let dragged = null;
 
 function startRanking() {
@@ -24,13 +24,13 @@ function startRanking() {
   page.addEventListener("keydown", (event) => {
     if (!event.target.matches("[data-handle]") || event.ctrlKey || event.metaKey || event.altKey) return;
     const row = event.target.closest("tbody");
-    const all = rows();
-    const now = all.indexOf(row) + 1;
-    const rank = { ArrowUp: now - 1, ArrowDown: now + 1, Home: 1, End: all.length }[event.key];
+    const allRows = rows();
+    const currentRank = allRows.indexOf(row) + 1;
+    const rank = { ArrowUp: currentRank - 1, ArrowDown: currentRank + 1, Home: 1, End: allRows.length }[event.key];
     if (rank === undefined && event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     if (rank === undefined) row.querySelector("[name=rank]").focus();
-    else if (rank >= 1 && rank <= all.length) move(row, rank);
+    else if (rank >= 1 && rank <= allRows.length) move(row, rank);
   });
   page.addEventListener("focusin", ({ target }) => target.name === "rank" && target.select());
   page.addEventListener("input", ({ target }) => target.name === "rank" && showTyped(target));
@@ -46,14 +46,14 @@ function startRanking() {
     field.reportValidity();
   });
   find("undo").addEventListener("click", () => {
-    const last = waiting.length === 0 && undoable.pop();
+    const last = pendingMoves.length === 0 && undoable.pop();
     if (!last) return;
     rowOf(last.uid).querySelector("[data-handle]").focus();
     move(rowOf(last.uid), last.rank, { isUndo: true });
   });
-  window.addEventListener("beforeunload", (event) => waiting.length > 0 && event.preventDefault());
+  window.addEventListener("beforeunload", (event) => pendingMoves.length > 0 && event.preventDefault());
   startDragging(page);
-  if (page.dataset.follow) follow(page.dataset.follow);
+  if (page.dataset.follow) pollForChanges(page.dataset.follow);
 }
 
 function startDragging(page) {
@@ -88,64 +88,64 @@ function startDragging(page) {
 }
 
 function move(row, rank, { isUndo = false } = {}) {
-  const all = rows();
-  if (all[rank - 1] === row) return;
-  if (waiting.length === 0) confirmed = all.map(uidOf);
-  moves += 1;
-  keepingFocus(() => all[rank - 1][all.indexOf(row) < rank ? "after" : "before"](row));
+  const allRows = rows();
+  if (allRows[rank - 1] === row) return;
+  if (pendingMoves.length === 0) savedOrder = allRows.map(uidOf);
+  moveCount += 1;
+  keepingFocus(() => allRows[rank - 1][allRows.indexOf(row) < rank ? "after" : "before"](row));
   renumber();
   mark(row, "moved");
   find("list").ariaBusy = "true";
   find("saved")?.remove();
-  if (waiting.length > 1 && waiting.at(-1).uid === uidOf(row)) waiting.at(-1).rank = rank; // a key is held down
-  else if (waiting.push({ uid: uidOf(row), rank, isUndo }) === 1) send();
+  if (pendingMoves.length > 1 && pendingMoves.at(-1).uid === uidOf(row)) pendingMoves.at(-1).rank = rank; // a key is held down
+  else if (pendingMoves.push({ uid: uidOf(row), rank, isUndo }) === 1) sendNextMove();
 }
 
-async function send() {
-  const { uid, rank, isUndo } = waiting[0];
+async function sendNextMove() {
+  const { uid, rank, isUndo } = pendingMoves[0];
   const form = rowOf(uid).querySelector("[data-move]");
   const body = new URLSearchParams(new FormData(form));
   body.set("rank", rank);
   const options = { method: "POST", body, headers: { Accept: "application/json" }, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT) };
   const response = await fetch(form.action, options).catch(() => null);
-  const answer = await response?.json().catch(() => null);
-  if (!response?.ok || !answer) return fail(uid, rank, response, answer);
+  const result = await response?.json().catch(() => null);
+  if (!response?.ok || !result) return rollBack(uid, rank, response, result);
 
-  confirmed = answer.rows.map(([one]) => one);
-  for (const [one, running] of answer.rows) {
-    const cell = rowOf(one).querySelector("[data-running]");
-    if (cell.textContent !== running) cell.textContent = running;
+  savedOrder = result.rows.map(([projectUid]) => projectUid);
+  for (const [projectUid, runningTotal] of result.rows) {
+    const cell = rowOf(projectUid).querySelector("[data-running]");
+    if (cell.textContent !== runningTotal) cell.textContent = runningTotal;
   }
-  Object.assign(find("list").dataset, { version: answer.version, state: answer.state });
-  for (const field of find("list").querySelectorAll("[name=version]")) field.value = answer.version;
-  for (const line of lines()) line.dataset.after = answer.lines[line.dataset.line] ?? line.dataset.after;
-  if (!isUndo) undoable.push({ uid, rank: answer.former_rank });
-  waiting.shift();
-  if (waiting.length > 0) return send();
-  settle(answer.message, "");
+  Object.assign(find("list").dataset, { version: result.version, state: result.state });
+  for (const field of find("list").querySelectorAll("[name=version]")) field.value = result.version;
+  for (const line of lines()) line.dataset.after = result.lines[line.dataset.line] ?? line.dataset.after;
+  if (!isUndo) undoable.push({ uid, rank: result.former_rank });
+  pendingMoves.shift();
+  if (pendingMoves.length > 0) return sendNextMove();
+  showOutcome(result.message, "");
 }
 
-async function fail(uid, rank, response, answer) {
-  const words = find("page").dataset;
+async function rollBack(uid, rank, response, result) {
+  const messages = find("page").dataset;
   const isSignedOut = response && (response.type === "opaqueredirect" || isSessionProblem((name) => response.headers.get(name)));
   if (isSignedOut) reportSessionProblem();
-  const reason = isSignedOut ? words.signedOut : answer ? [answer.title, answer.detail].join(" ") : words.offline;
-  waiting.length = 0;
+  const reason = isSignedOut ? messages.signedOut : result ? [result.title, result.detail].join(" ") : messages.offline;
+  pendingMoves.length = 0;
   undoable.length = 0;
-  keepingFocus(() => rowOf(uid).parentElement.append(...confirmed.map(rowOf)));
+  keepingFocus(() => rowOf(uid).parentElement.append(...savedOrder.map(rowOf)));
   renumber();
-  settle("", `${words.notSaved} ${reason}`);
+  showOutcome("", `${messages.notSaved} ${reason}`);
   mark(rowOf(uid), "failed");
   if (!(await reload())) return;
-  if (!answer && rows()[rank - 1] === rowOf(uid)) settle(words.saved, ""); // only the answer was lost
+  if (!result && rows()[rank - 1] === rowOf(uid)) showOutcome(messages.saved, ""); // only the answer was lost
   else mark(rowOf(uid), "failed");
 }
 
 const lines = () => [...find("list").querySelectorAll("tbody[data-line]")];
 
-function settle(status, error) {
-  const all = rows();
-  for (const line of lines()) line.parentElement.insertBefore(line, all[Number(line.dataset.after)] ?? null);
+function showOutcome(status, error) {
+  const allRows = rows();
+  for (const line of lines()) line.parentElement.insertBefore(line, allRows[Number(line.dataset.after)] ?? null);
   find("list").ariaBusy = null;
   find("status").textContent = status;
   find("error").textContent = error;
@@ -181,27 +181,27 @@ function keepingFocus(change) {
 
 // Replaces the list with the saved one, unless the user has moved a row meanwhile.
 async function reload() {
-  const before = moves;
+  const initialMoveCount = moveCount;
   const response = await fetch(find("page").dataset.rankingPage, { redirect: "manual" }).catch(() => null);
   const text = response?.ok ? await response.text().catch(() => "") : "";
   const list = new DOMParser().parseFromString(text, "text/html").querySelector("[data-ranking-list]");
-  if (!list || moves !== before) return false;
+  if (!list || moveCount !== initialMoveCount) return false;
   keepingFocus(() => find("list").replaceWith(list));
   undoable.length = 0;
   return true;
 }
 
-// The projector shows what is changed on another computer.
-async function follow(url) {
-  const before = moves;
+// Polls for changes made on another computer, so that a projected list stays current.
+async function pollForChanges(url) {
+  const initialMoveCount = moveCount;
   const response = await poll(url, { signal: AbortSignal.timeout(TIMEOUT) });
   const saved = response?.ok ? await response.json().catch(() => null) : null;
   const { version, state } = find("list").dataset;
   const field = document.activeElement;
-  const isBusy = waiting.length > 0 || moves !== before || dragged || find("editor") || (field.name === "rank" && field.value !== field.defaultValue);
+  const isBusy = pendingMoves.length > 0 || moveCount !== initialMoveCount || dragged || find("editor") || (field.name === "rank" && field.value !== field.defaultValue);
   find("outdated").hidden = saved !== null;
-  if (saved && !isBusy && (saved.version !== version || saved.state !== state) && (await reload())) settle("", "");
-  setTimeout(follow, FOLLOW_EVERY, url);
+  if (saved && !isBusy && (saved.version !== version || saved.state !== state) && (await reload())) showOutcome("", "");
+  setTimeout(pollForChanges, FOLLOW_EVERY, url);
 }
 
 startRanking();

@@ -1,4 +1,4 @@
-// The reason of an answer: a template goes before it without asking the server.
+// Inserts the chosen template text at the start of the reason field.
 
 export function startReasonTemplates() {
   document.addEventListener("click", (event) => {

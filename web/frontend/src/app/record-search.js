@@ -1,24 +1,24 @@
-// <record-search>: a field in which one types part of a name, position or office and picks from the list below it (the
-// combobox of WAI-ARIA). It takes over what the server has rendered for browsers without scripts: a text, a button that
-// searches, and what was found as radio buttons. An element, so that it also works in parts that come later.
+// <record-search> is a WAI-ARIA combobox that searches by name, position or office. It enhances the
+// no-script markup: a text field, a search button and radio buttons. As a custom element, it also works in
+// fragments that load later.
 
-const PAUSE = 150; // ms after the last letter
+const DEBOUNCE_MS = 150; // ms after the last letter
 
 class RecordSearch extends HTMLElement {
   #input;
-  #code; // the hidden field with what was picked
+  #code; // the hidden field with the selected record's code
   #list;
-  #about; // what the picked one is, and where
-  #said; // read out: how many there are
+  #about; // the description of the selected record
+  #said; // the result count, announced to screen readers
   #button;
   #found = [];
   #active = -1;
   #wanted = false;
-  #asked; // cancels a question that is no longer the newest
+  #asked; // the AbortController of the latest search
   #pause;
 
   connectedCallback() {
-    if (this.#input) return; // only moved
+    if (this.#input) return; // already set up; the element was moved
     this.#input = this.querySelector("input");
     this.#button = this.querySelector("button");
     const hits = this.querySelector("fieldset");
@@ -31,7 +31,7 @@ class RecordSearch extends HTMLElement {
     hits?.remove();
     Object.assign(this.#button, { hidden: true, type: "button" }); // else Enter in any field would press it, unseen
     this.#build();
-    this.#pick(this.#found.find((one) => one.code === picked), { quiet: true });
+    this.#pick(this.#found.find((record) => record.code === picked), { quiet: true });
 
     this.#input.addEventListener("input", () => this.#typed());
     this.#input.addEventListener("keydown", (event) => this.#pressed(event));
@@ -53,17 +53,17 @@ class RecordSearch extends HTMLElement {
     this.#list.setAttribute("aria-label", this.dataset.list);
     this.#about = Object.assign(document.createElement("p"), { id: `${id}-about`, className: "search-about", hidden: true });
     this.#said = Object.assign(document.createElement("p"), { className: "search-said", hidden: true });
-    const heard = Object.assign(document.createElement("div"), { className: "search-heard" });
-    heard.setAttribute("aria-live", "polite");
-    heard.append(this.#said);
-    this.append(this.#code, this.#list, heard, this.#about);
+    const liveRegion = Object.assign(document.createElement("div"), { className: "search-heard" });
+    liveRegion.setAttribute("aria-live", "polite");
+    liveRegion.append(this.#said);
+    this.append(this.#code, this.#list, liveRegion, this.#about);
     const roles = { role: "combobox", "aria-autocomplete": "list", "aria-controls": this.#list.id, "aria-expanded": "false" };
     for (const [name, value] of Object.entries(roles)) this.#input.setAttribute(name, value);
     const described = [this.#input.getAttribute("aria-describedby"), this.#about.id].filter(Boolean).join(" ");
     this.#input.setAttribute("aria-describedby", described);
   }
 
-  // What the page did not bring along, the likely ones, is asked for when somebody comes.
+  // On first focus, fetches suggestions if the page came without any.
   #arrived() {
     this.#input.select();
     if (!this.#input.value && !this.#found.length && !this.#asked) this.#search({ open: false });
@@ -72,7 +72,7 @@ class RecordSearch extends HTMLElement {
   #typed() {
     this.#forget();
     clearTimeout(this.#pause);
-    this.#pause = setTimeout(() => this.#search(), PAUSE);
+    this.#pause = setTimeout(() => this.#search(), DEBOUNCE_MS);
   }
 
   async #search({ open = true } = {}) {
@@ -82,29 +82,29 @@ class RecordSearch extends HTMLElement {
     const body = new URLSearchParams({ among: this.dataset.among, text: this.#input.value });
     const headers = { "X-CSRFToken": document.querySelector('meta[name="csrf-token"]').content };
     try {
-      const answer = await fetch(this.dataset.url, { method: "POST", body, headers, signal, redirect: "error" });
-      if (!answer.ok) throw new Error(answer.statusText);
-      const { found, said } = await answer.json();
-      this.#found = found;
-      this.#say(said);
+      const response = await fetch(this.dataset.url, { method: "POST", body, headers, signal, redirect: "error" });
+      if (!response.ok) throw new Error(response.statusText);
+      const { found: records, said: summary } = await response.json();
+      this.#found = records;
+      this.#say(summary);
       if ((open || this.#wanted) && document.activeElement === this.#input) this.#open();
     } catch {
       if (signal.aborted) return;
       this.#found = [];
       this.#close();
       this.#say(this.dataset.failed);
-      Object.assign(this.#button, { hidden: false, type: "submit" }); // sends the form, and whatever is wrong is told there
+      Object.assign(this.#button, { hidden: false, type: "submit" }); // fall back to submitting the form
     }
   }
 
   #open() {
-    this.#wanted = this.#found.length === 0; // and what is on its way opens it
-    const options = this.#found.map((one, place) => {
-      const option = Object.assign(document.createElement("li"), { id: `${this.#list.id}-${place}` });
+    this.#wanted = this.#found.length === 0; // open the list when results arrive
+    const options = this.#found.map((record, index) => {
+      const option = Object.assign(document.createElement("li"), { id: `${this.#list.id}-${index}` });
       option.setAttribute("role", "option");
       option.setAttribute("aria-selected", "false");
-      const label = Object.assign(document.createElement("span"), { textContent: one.label });
-      const explain = Object.assign(document.createElement("small"), { textContent: one.explain });
+      const label = Object.assign(document.createElement("span"), { textContent: record.label });
+      const explain = Object.assign(document.createElement("small"), { textContent: record.explain });
       option.append(label, " ", explain);
       return option;
     });
@@ -121,10 +121,10 @@ class RecordSearch extends HTMLElement {
     this.#go(-1);
   }
 
-  #go(place) {
+  #go(index) {
     this.#list.children[this.#active]?.setAttribute("aria-selected", "false");
-    this.#active = place;
-    const option = this.#list.children[place];
+    this.#active = index;
+    const option = this.#list.children[index];
     option?.setAttribute("aria-selected", "true");
     option?.scrollIntoView({ block: "nearest" });
     if (option) this.#input.setAttribute("aria-activedescendant", option.id);
@@ -146,18 +146,18 @@ class RecordSearch extends HTMLElement {
       if (this.#active < 0) this.#go(0);
       else this.#pick(this.#found[this.#active]);
     } else if (event.key === "Escape" && open) {
-      event.preventDefault(); // a dialog around it stays
+      event.preventDefault(); // keep an enclosing dialog open
       event.stopPropagation();
       this.#close();
     }
   }
 
-  #pick(one, { quiet = false } = {}) {
-    if (!one) return;
-    this.#input.value = one.label;
-    this.#code.value = one.code;
-    this.#about.textContent = one.explain;
-    this.#about.hidden = !one.explain;
+  #pick(record, { quiet = false } = {}) {
+    if (!record) return;
+    this.#input.value = record.label;
+    this.#code.value = record.code;
+    this.#about.textContent = record.explain;
+    this.#about.hidden = !record.explain;
     this.#say("");
     this.#close();
     if (!quiet) this.#code.dispatchEvent(new Event("change", { bubbles: true }));
@@ -169,9 +169,9 @@ class RecordSearch extends HTMLElement {
     this.#about.textContent = "";
   }
 
-  #say(words) {
-    this.#said.textContent = words;
-    this.#said.hidden = !words;
+  #say(message) {
+    this.#said.textContent = message;
+    this.#said.hidden = !message;
   }
 }
 

@@ -6,7 +6,7 @@ const list = document.querySelector(".report-list");
 const form = list.closest("form");
 const texts = list.dataset;
 let queue = Promise.resolve();
-let unsent = 0;
+let pendingUploads = 0;
 let heldSubmit = null;
 
 for (const box of list.querySelectorAll("[data-photo-url]")) {
@@ -15,17 +15,17 @@ for (const box of list.querySelectorAll("[data-photo-url]")) {
   input.addEventListener("change", () => {
     for (const refusal of box.querySelectorAll(".field-error")) refusal.remove();
     for (const file of input.files) {
-      unsent += 1;
+      pendingUploads += 1;
       queue = queue.then(() => upload(box, file));
     }
     input.value = "";
   });
 }
-window.addEventListener("beforeunload", (event) => unsent > 0 && event.preventDefault());
+window.addEventListener("beforeunload", (event) => pendingUploads > 0 && event.preventDefault());
 window.addEventListener("submit", holdSubmit, true);
 
 function holdSubmit(event) {
-  if (event.target !== form || unsent === 0) return;
+  if (event.target !== form || pendingUploads === 0) return;
   event.preventDefault();
   event.stopImmediatePropagation();
   heldSubmit = event;
@@ -34,20 +34,20 @@ function holdSubmit(event) {
 
 async function upload(box, file) {
   const status = box.querySelector("[role=status]");
-  status.textContent = `${texts.sending} ${unsent}`;
+  status.textContent = `${texts.sending} ${pendingUploads}`;
   const showWaiting = () => status.replaceChildren(texts.waiting);
-  const answer = await sendPhoto(box.dataset.photoUrl, file, showWaiting).catch(() => ({ message: texts.failed }));
+  const result = await sendPhoto(box.dataset.photoUrl, file, showWaiting).catch(() => ({ message: texts.failed }));
   status.textContent = "";
-  unsent -= 1;
-  if (answer.message) {
+  pendingUploads -= 1;
+  if (result.message) {
     heldSubmit = null;
-    box.append(Object.assign(document.createElement("p"), { className: "field-error", role: "alert", textContent: answer.message }));
-  } else if (!box.querySelector(`img[src="${answer.thumbnail}"]`)) {
-    const link = Object.assign(document.createElement("a"), { href: answer.page });
-    link.append(Object.assign(new Image(), { src: answer.thumbnail, alt: texts.saved }));
+    box.append(Object.assign(document.createElement("p"), { className: "field-error", role: "alert", textContent: result.message }));
+  } else if (!box.querySelector(`img[src="${result.thumbnail}"]`)) {
+    const link = Object.assign(document.createElement("a"), { href: result.page });
+    link.append(Object.assign(new Image(), { src: result.thumbnail, alt: texts.saved }));
     status.before(link);
   }
-  if (unsent === 0 && heldSubmit) {
+  if (pendingUploads === 0 && heldSubmit) {
     form.requestSubmit(heldSubmit.submitter);
     heldSubmit = null;
   }

@@ -1,9 +1,9 @@
-// One choice for many questions that have the same answers: it sets them all, and each can still be answered otherwise.
-// The questions are `[data-question]` with radio buttons; the list is hidden where no script runs.
-// A list with `data-checks` belongs to the radio button with that id, and choosing from it selects the button.
+// A select that gives the same answer to every `[data-question]` radio group. Each can still be changed
+// separately. The select is hidden without JavaScript. Choosing from a select with `data-checks` checks
+// the radio button with that ID.
 
 export function startSameChoice() {
-  const show = () => {
+  const showCommonAnswer = () => {
     for (const list of document.querySelectorAll("[data-same-choice]")) {
       list.closest("[hidden]")?.removeAttribute("hidden");
       const answers = new Set(questions(list).map((question) => question.querySelector(":checked")?.value ?? ""));
@@ -14,9 +14,9 @@ export function startSameChoice() {
     if (target.dataset.checks && target.value) document.getElementById(target.dataset.checks).checked = true;
     if (target.matches("[data-same-choice]") && target.value) {
       for (const question of questions(target)) question.querySelector(`[value="${target.value}"]`).checked = true;
-    } else if (target.closest("[data-question]")) show();
+    } else if (target.closest("[data-question]")) showCommonAnswer();
   });
-  window.addEventListener("pageshow", show); // back in the history the browser restores answers, not what they have in common
+  window.addEventListener("pageshow", showCommonAnswer); // Back restores the answers but not the select
 }
 
 const questions = (list) => [...list.form.querySelectorAll("[data-question]")];

@@ -1,8 +1,9 @@
-// A session that has ended must not cost what is being typed: sign in again in another window, come back, and it goes on.
+// Preserves typed input when the session expires. The page resumes once the user has signed in from
+// another window.
 
 const RECHECK_AFTER = 10_000; // a refusal that a new token does not cure must not become a loop
 
-let isOwed = false; // something was sent that, unlike a draft, does not go again by itself
+let needsResubmit = false; // a form was rejected that, unlike a draft, is not resent automatically
 
 // The state is kept in the document because the editor's bundle has its own copy of this module.
 export const isSignedOut = () => document.documentElement.hasAttribute("data-signed-out");
@@ -12,12 +13,12 @@ export const isSessionProblem = (header) => header("X-Saanphaen-Problem") === "s
 export const reportSessionProblem = () => document.dispatchEvent(new Event("session-problem"));
 
 export function startSessions() {
-  const kept = document.querySelector("form[data-session-ended]"); // the answer to a form that came too late
-  setSignedOut(kept !== null);
+  const expiredForm = document.querySelector("form[data-session-ended]"); // a form submitted after the session expired
+  setSignedOut(expiredForm !== null);
   document.addEventListener("htmx:responseError", (event) => {
     if (!isSessionProblem((name) => event.detail.xhr.getResponseHeader(name))) return;
     setSignedOut(true);
-    isOwed ||= event.detail.elt.matches("form[method=post]:not([data-draft])");
+    needsResubmit ||= event.detail.elt.matches("form[method=post]:not([data-draft])");
   });
   // The user may have signed in again before a poll was refused, and then no further focus event comes.
   let checkedAt = -Infinity;
@@ -25,30 +26,30 @@ export function startSessions() {
     setSignedOut(true);
     if (Date.now() - checkedAt < RECHECK_AFTER) return;
     checkedAt = Date.now();
-    goOn();
+    resumeSession();
   });
-  window.addEventListener("focus", goOn);
-  document.addEventListener("visibilitychange", goOn);
+  window.addEventListener("focus", resumeSession);
+  document.addEventListener("visibilitychange", resumeSession);
 }
 
-async function goOn() {
+async function resumeSession() {
   if (!isSignedOut() || document.visibilityState === "hidden") return;
-  const kept = document.querySelector("form[data-session-ended]");
-  const url = kept?.dataset.tokenUrl ?? document.documentElement.dataset.tokenUrl;
-  const answer = await fetch(url, { redirect: "manual", cache: "no-store" }).catch(() => null);
-  if (!answer?.ok) return; // not signed in again yet
-  const { token } = await answer.json();
-  if (!isSignedOut()) return; // coming back to a window is two events
+  const expiredForm = document.querySelector("form[data-session-ended]");
+  const url = expiredForm?.dataset.tokenUrl ?? document.documentElement.dataset.tokenUrl;
+  const response = await fetch(url, { redirect: "manual", cache: "no-store" }).catch(() => null);
+  if (!response?.ok) return; // not signed in again yet
+  const { token } = await response.json();
+  if (!isSignedOut()) return; // both focus and visibilitychange call this function
   document.querySelector('meta[name="csrf-token"]').content = token;
   for (const input of document.querySelectorAll('input[name="csrf_token"]')) input.value = token;
   setSignedOut(false);
-  document.querySelector("#messages")?.replaceChildren(...whatIsOwed());
-  if (kept) {
-    const send = kept.querySelector("button[disabled]");
-    const said = kept.querySelector("[data-session-back]");
-    said.textContent = said.dataset.sessionBack;
-    send.disabled = false;
-    send.focus();
+  document.querySelector("#messages")?.replaceChildren(...takeResubmitNotices());
+  if (expiredForm) {
+    const submitButton = expiredForm.querySelector("button[disabled]");
+    const status = expiredForm.querySelector("[data-session-back]");
+    status.textContent = status.dataset.sessionBack;
+    submitButton.disabled = false;
+    submitButton.focus();
   }
   for (const input of document.querySelectorAll("[data-upload-at-once] [type=file]")) {
     if (input.files.length > 0) input.form.requestSubmit(); // it has no button to press again
@@ -57,10 +58,10 @@ async function goOn() {
   document.dispatchEvent(new Event("session-back"));
 }
 
-// The notice of the ended session, with what is left to do in place of its words; it goes with the next sending.
-function whatIsOwed() {
-  const notice = isOwed ? document.querySelector("#messages [data-send-again]")?.cloneNode(true) : null;
-  isOwed = false;
+// Returns a notice that asks the user to submit again, if needed. The next submission removes it.
+function takeResubmitNotices() {
+  const notice = needsResubmit ? document.querySelector("#messages [data-send-again]")?.cloneNode(true) : null;
+  needsResubmit = false;
   if (!notice) return [];
   notice.lastElementChild.textContent = notice.dataset.sendAgain;
   document.addEventListener("submit", () => notice.remove(), { once: true });

@@ -1,8 +1,8 @@
-// A form that the server would turn away unread for its size is not sent: it stays as it is, and says why.
+// Blocks a form that exceeds the server's size limit and shows a message, so that the input is not lost.
 
 export function startSizes() {
-  const { mostSent } = document.documentElement.dataset;
-  if (!mostSent) return;
+  const { mostSent: sizeLimits } = document.documentElement.dataset;
+  if (!sizeLimits) return;
   const notice = Object.assign(document.createElement("p"), { className: "notice notice-late", role: "alert", tabIndex: -1 });
   notice.dataset.tooLarge = "";
   document.addEventListener(
@@ -12,14 +12,14 @@ export function startSizes() {
       if (!form.matches("[method=post]:not([data-upload])")) return; // uploads.js names the file
       const entries = new FormData(form);
       const hasFiles = form.matches("[enctype='multipart/form-data']");
-      const [most, words] = JSON.parse(mostSent)[hasFiles ? "files" : form.matches("[data-long-form]") ? "long" : "text"];
+      const [maxBytes, message] = JSON.parse(sizeLimits)[hasFiles ? "files" : form.matches("[data-long-form]") ? "long" : "text"];
       const size = hasFiles ? new Blob([...entries.values()]).size : new URLSearchParams(entries).toString().length;
       notice.remove();
-      if (size <= most) return;
+      if (size <= maxBytes) return;
       event.preventDefault();
       event.stopImmediatePropagation();
-      form.querySelector("[data-unread]")?.remove(); // it has said the same of the last attempt
-      notice.textContent = words;
+      form.querySelector("[data-unread]")?.remove(); // the server's message about the previous attempt
+      notice.textContent = message;
       form.prepend(notice);
       notice.focus();
     },

@@ -1,4 +1,4 @@
-// On a narrow screen the tabs and the bar of places scroll: the present one is brought into view.
+// Scrolls the current tab and navigation link into view on narrow screens.
 
 export function startTabs() {
   const reveal = (root) => {

@@ -1,6 +1,6 @@
 // Lists the parts of a plan whose text is only in this browser, so the server cannot warn about it.
 import { make } from "../writing/dom.js";
-import { allKept } from "../writing/kept.js";
+import { readUnsavedRecords } from "../writing/kept.js";
 
 class UnsavedParts extends HTMLElement {
   connectedCallback() {
@@ -14,7 +14,7 @@ class UnsavedParts extends HTMLElement {
   }
 
   show() {
-    const titles = new Map(allKept().filter(({ to }) => to?.startsWith(`${this.dataset.plan}/`)).map(({ to, title }) => [to, title]));
+    const titles = new Map(readUnsavedRecords().filter(({ to }) => to?.startsWith(`${this.dataset.plan}/`)).map(({ to, title }) => [to, title]));
     this.querySelector("ul").replaceChildren(...[...titles].map(([href, title]) => make("li", {}, make("a", { href }, title))));
     this.hidden = titles.size === 0;
   }

@@ -28,7 +28,7 @@ function isEdited(field) {
   if (field.matches(BOXES)) return field.checked !== field.defaultChecked;
   if (!field.matches("select")) return field.value !== field.defaultValue;
   const options = [...field.options];
-  if (field.multiple) return options.some((one) => one.selected !== one.defaultSelected);
-  const initial = options.findLast((one) => one.defaultSelected) ?? options.find((one) => !one.disabled);
+  if (field.multiple) return options.some((option) => option.selected !== option.defaultSelected);
+  const initial = options.findLast((option) => option.defaultSelected) ?? options.find((option) => !option.disabled);
   return field.selectedOptions[0] !== initial;
 }

@@ -1,8 +1,8 @@
-// What was typed and is not known to have arrived outlives the browser's error page, and is there again after Back.
-// It stays in this tab only, for who typed it, and is forgotten as soon as the next page shows that the server was there.
-// A form with [data-keep-on-device] also has a copy that outlives the tab.
+// Stores form input that may not have reached the server, and restores it when the user returns from the
+// browser's error page. A snapshot belongs to one tab and one user, and is deleted once the server has
+// responded. A form with [data-keep-on-device] also has a copy in localStorage.
 
-import { isCut } from "./line.js";
+import { isDisconnected } from "./line.js";
 
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
@@ -12,158 +12,160 @@ const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-ti
 const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [type=hidden])";
 
 const person = document.documentElement.dataset.person;
-const here = () => location.pathname + location.search;
+const currentPage = () => location.pathname + location.search;
 const token = () => document.querySelector('meta[name="csrf-token"]').content;
 const finishesTask = ({ to }) => /^\/tasks\/[^/]+\/complete\b/.test(to);
-const isSame = (one) => (other) => other.at === one.at && other.to === one.to;
-const setCopy = (to, ...copy) => write([...read(DEVICE).filter((one) => one.to !== to), ...copy], DEVICE);
-const forget = (one) => {
-  write(read().filter((other) => !isSame(one)(other)));
-  setCopy(one.to);
+const isSame = (snapshot) => (other) => other.at === snapshot.at && other.to === snapshot.to;
+const setDeviceCopy = (to, ...copy) => writeSnapshots([...readSnapshots(DEVICE).filter((snapshot) => snapshot.to !== to), ...copy], DEVICE);
+const forget = (snapshot) => {
+  writeSnapshots(readSnapshots().filter((other) => !isSame(snapshot)(other)));
+  setDeviceCopy(snapshot.to);
 };
-const isUnread = document.querySelector("[data-unread]") !== null; // the server was there, but took nothing of a form so large
-const typed = new Map(); // by form: the names of the fields that the server may not have
-let returned = null; // what is on its way back into the page of its task
+const isUnread = document.querySelector("[data-unread]") !== null; // the server rejected the form as too large
+const editedFields = new Map(); // by form: the names of the fields that the server may not have
+let restoringSnapshot = null; // the snapshot being posted back to its task page
 
-export function hasArrived(form) {
-  typed.delete(form);
-  setCopy(form.getAttribute("action"));
+export function markReceived(form) {
+  editedFields.delete(form);
+  setDeviceCopy(form.getAttribute("action"));
 }
 
 export function startUnsent() {
   const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
   const wasSentAgain = person && type === "reload" && redirectCount > 0;
-  const isAnswered = (one) => !isUnread && !one.refused && (one.answeredBy || wasSentAgain);
-  const isKept = (limit) => (one) => Date.now() - one.at < limit && (!person || one.person === person);
-  const all = read().filter(isKept(KEPT_FOR));
-  write(all.filter((one) => !isAnswered(one)));
-  write(read(DEVICE).filter(isKept(KEPT_ON_DEVICE_FOR)), DEVICE);
-  for (const one of all) if (person && isAnswered(one) && !one.onlyHere) setCopy(one.to);
-  if (person && all.some((one) => one.returned && isAnswered(one) && (wasSentAgain || one.answeredBy === location.pathname))) tell([]);
+  const isAnswered = (snapshot) => !isUnread && !snapshot.refused && (snapshot.answeredBy || wasSentAgain);
+  const isKept = (limit) => (snapshot) => Date.now() - snapshot.at < limit && (!person || snapshot.person === person);
+  const snapshots = readSnapshots().filter(isKept(KEPT_FOR));
+  writeSnapshots(snapshots.filter((snapshot) => !isAnswered(snapshot)));
+  writeSnapshots(readSnapshots(DEVICE).filter(isKept(KEPT_ON_DEVICE_FOR)), DEVICE);
+  for (const snapshot of snapshots) if (person && isAnswered(snapshot) && !snapshot.onlyHere) setDeviceCopy(snapshot.to);
+  if (person && snapshots.some((snapshot) => snapshot.returned && isAnswered(snapshot) && (wasSentAgain || snapshot.answeredBy === location.pathname))) showUnsentTexts([]);
 
   document.addEventListener("input", ({ target }) => {
     const form = target.closest("form[method=post]");
-    if (form) typed.set(form, (typed.get(form) ?? new Set()).add(target.getAttribute("name")));
+    if (form) editedFields.set(form, (editedFields.get(form) ?? new Set()).add(target.getAttribute("name")));
     if (!form?.querySelector("[data-keep-on-device]")) return;
-    const one = describe(form);
-    setCopy(one.to, { ...one, names: one.entries.map(([name]) => name), at: Date.now(), isCopy: true });
+    const snapshot = takeSnapshot(form);
+    setDeviceCopy(snapshot.to, { ...snapshot, names: snapshot.entries.map(([name]) => name), at: Date.now(), isCopy: true });
   });
   document.addEventListener(
     "submit",
     ({ target }) => {
       if (!target.matches("[data-sign-out]")) return;
-      typed.clear();
-      write([]);
-      write([], DEVICE);
+      editedFields.clear();
+      writeSnapshots([]);
+      writeSnapshots([], DEVICE);
     },
     true,
   );
   if (!person) return;
 
-  let left = 0;
+  let leftAt = 0;
   window.addEventListener("pagehide", () => {
-    const open = [...typed.keys()].filter((form) => form.isConnected && form.matches("[data-draft], [data-keep-unsent], [data-sent]"));
-    const kept = open.filter((form) => !form.querySelector(SECRETS)).map(describe);
-    left = Date.now();
-    write([...read(), ...[...kept, ...(returned ? [returned] : [])].map((one) => ({ ...one, at: left }))]);
+    const unsavedForms = [...editedFields.keys()].filter((form) => form.isConnected && form.matches("[data-draft], [data-keep-unsent], [data-sent]"));
+    const newSnapshots = unsavedForms.filter((form) => !form.querySelector(SECRETS)).map(takeSnapshot);
+    leftAt = Date.now();
+    writeSnapshots([...readSnapshots(), ...[...newSnapshots, ...(restoringSnapshot ? [restoringSnapshot] : [])].map((snapshot) => ({ ...snapshot, at: leftAt }))]);
   });
-  // A page that the browser has kept whole has its text.
-  window.addEventListener("pageshow", (event) => event.persisted && write(read().filter((one) => one.at !== left)));
-  document.addEventListener("htmx:load", bringBack); // of the page, and of a task beside the list
-  document.addEventListener("htmx:load", leadThere, { once: true });
+  // A page restored from the back/forward cache still has its input.
+  window.addEventListener("pageshow", (event) => event.persisted && writeSnapshots(readSnapshots().filter((snapshot) => snapshot.at !== leftAt)));
+  document.addEventListener("htmx:load", restoreInput); // of the page, and of a task beside the list
+  document.addEventListener("htmx:load", linkToUnsentForms, { once: true });
 }
 
-// The error page takes the place of a form that is sent to its own address: Back leads past it, to the page before.
-function leadThere() {
-  const place = document.querySelector("#offline-notice");
-  const ofNoTask = read().filter((one) => !one.entries.some(([name]) => name === "draft_version"));
-  for (const [page, title] of new Map(ofNoTask.map((one) => [one.page, one.title]))) {
-    const textContent = [place.dataset.elsewhere, title].filter(Boolean).join(": ");
+// Links to pages with unsent input. When a form posts to its own URL, the error page replaces it in the
+// history, so Back skips it.
+function linkToUnsentForms() {
+  const offlineNotice = document.querySelector("#offline-notice");
+  const nonTaskSnapshots = readSnapshots().filter((snapshot) => !snapshot.entries.some(([name]) => name === "draft_version"));
+  for (const [page, title] of new Map(nonTaskSnapshots.map((snapshot) => [snapshot.page, snapshot.title]))) {
+    const textContent = [offlineNotice.dataset.elsewhere, title].filter(Boolean).join(": ");
     const notice = Object.assign(document.createElement("p"), { className: "notice notice-due", role: "alert" });
     notice.append(Object.assign(document.createElement("a"), { href: location.origin + page, textContent }));
-    place.after(notice);
+    offlineNotice.after(notice);
   }
 }
 
-function describe(form) {
+function takeSnapshot(form) {
   const entries = [...new FormData(form)].filter(([name, value]) => name !== "csrf_token" && typeof value === "string");
-  const names = [...typed.get(form)];
+  const names = [...editedFields.get(form)];
   const texts = [...form.querySelectorAll(TEXTS)].filter((field) => field.value && names.includes(field.name));
   const title = document.title.replace(/ · [^·]*$/, ""); // without the name of the product
   const refused = !form.dataset.sent && form.querySelector("[data-draft-refused]") !== null; // a colleague has the task
-  const onlyHere = !form.dataset.sent && (isCut() || form.matches("[data-keep-unsent]")); // so a reload must keep it
-  return { person, refused, onlyHere, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
+  const onlyHere = !form.dataset.sent && (isDisconnected() || form.matches("[data-keep-unsent]")); // so a reload must keep it
+  return { person, refused, onlyHere, page: currentPage(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
 }
 
-function bringBack() {
-  const inTab = [...read().map(({ to }) => to), ...[...typed.keys()].map((form) => form.getAttribute("action"))];
-  for (const one of [...read(), ...read(DEVICE).filter(({ to }) => !isUnread && !inTab.includes(to))]) {
-    const goesThere = (form) => [one.to, one.to ?? one.page].includes(form.getAttribute("action"));
-    const forms = [...document.querySelectorAll("form[method=post]")].filter(goesThere);
+function restoreInput() {
+  const inTab = [...readSnapshots().map(({ to }) => to), ...[...editedFields.keys()].map((form) => form.getAttribute("action"))];
+  for (const snapshot of [...readSnapshots(), ...readSnapshots(DEVICE).filter(({ to }) => !isUnread && !inTab.includes(to))]) {
+    const hasSameAction = (form) => [snapshot.to, snapshot.to ?? snapshot.page].includes(form.getAttribute("action"));
+    const forms = [...document.querySelectorAll("form[method=post]")].filter(hasSameAction);
     const isTask = !isUnread && forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
-    if (returned || (!isTask && !isUnread && one.page !== here() && !(one.isCopy && forms.length))) continue;
-    if (!isTask && !isUnread && finishesTask(one)) {
-      tellUnlessArrived(one);
+    if (restoringSnapshot || (!isTask && !isUnread && snapshot.page !== currentPage() && !(snapshot.isCopy && forms.length))) continue;
+    if (!isTask && !isUnread && finishesTask(snapshot)) {
+      showUnlessReceived(snapshot);
       continue;
     }
-    forget(one);
+    forget(snapshot);
     if (isTask) {
-      showInTask(one);
+      showInTask(snapshot);
       continue;
     }
-    if (forms.length === 1) fill(forms[0], one);
-    const shown = [...document.querySelectorAll(`[data-keep-unsent] :is(${TEXTS})`)].filter((field) => !field.closest("details:not([open])"));
-    tell(one.texts.filter((text) => !shown.some(({ value }) => value === text)));
+    if (forms.length === 1) fill(forms[0], snapshot);
+    const visibleFields = [...document.querySelectorAll(`[data-keep-unsent] :is(${TEXTS})`)].filter((field) => !field.closest("details:not([open])"));
+    showUnsentTexts(snapshot.texts.filter((text) => !visibleFields.some(({ value }) => value === text)));
   }
 }
 
-// The form of the task is gone: it may be finished with this very text, and only the answer was lost.
-async function tellUnlessArrived(one) {
-  const body = new URLSearchParams([["csrf_token", token()], ["draft_keep", "ask"], ...one.entries]);
-  const answer = await fetch(one.to, { method: "POST", body, redirect: "manual" }).catch(() => null);
-  if (![...read(), ...read(DEVICE)].some(isSame(one))) return; // it was asked twice
-  forget(one);
-  if (answer?.status !== 204) tell(one.texts);
+// Shows the input of a task whose form is gone, unless the server confirms that it arrived and only the
+// response was lost.
+async function showUnlessReceived(snapshot) {
+  const body = new URLSearchParams([["csrf_token", token()], ["draft_keep", "ask"], ...snapshot.entries]);
+  const response = await fetch(snapshot.to, { method: "POST", body, redirect: "manual" }).catch(() => null);
+  if (![...readSnapshots(), ...readSnapshots(DEVICE)].some(isSame(snapshot))) return; // another call has handled it
+  forget(snapshot);
+  if (response?.status !== 204) showUnsentTexts(snapshot.texts);
 }
 
-// The server knows the rows of a task, and what was saved elsewhere meanwhile; so asked, it finishes nothing.
-function showInTask(one) {
-  const form = Object.assign(document.createElement("form"), { method: "post", action: one.to, hidden: true });
-  for (const [name, value] of [["csrf_token", token()], ["draft_keep", "look"], ...one.entries]) {
+// Has the server render the task's form with the stored input. `draft_keep=look` does not complete the task.
+function showInTask(snapshot) {
+  const form = Object.assign(document.createElement("form"), { method: "post", action: snapshot.to, hidden: true });
+  for (const [name, value] of [["csrf_token", token()], ["draft_keep", "look"], ...snapshot.entries]) {
     form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   }
-  returned = { ...one, returned: true, refused: false };
+  restoringSnapshot = { ...snapshot, returned: true, refused: false };
   document.body.append(form);
   form.submit();
 }
 
 function fill(form, { entries, names }) {
-  const left = [...entries];
+  const remainingEntries = [...entries];
   for (const field of form.querySelectorAll("textarea, select, input:not([type=hidden], [type=file])")) {
     if (!names.includes(field.name)) continue;
     const isSent = ({ value }) => entries.some((entry) => entry[0] === field.name && entry[1] === value);
     if (field.matches("select")) for (const option of field.options) option.selected = isSent(option);
     else if (!field.matches(TEXTS)) field.checked = isSent(field);
     else {
-      const place = left.findIndex(([name]) => name === field.name);
-      if (place >= 0) field.value = left.splice(place, 1)[0][1];
+      const index = remainingEntries.findIndex(([name]) => name === field.name);
+      if (index >= 0) field.value = remainingEntries.splice(index, 1)[0][1];
     }
     field.dispatchEvent(new Event("input", { bubbles: true }));
   }
 }
 
 // The texts are shown too: their fields may be folded away, or gone.
-function tell(texts) {
-  const place = document.querySelector("#offline-notice");
+function showUnsentTexts(texts) {
+  const offlineNotice = document.querySelector("#offline-notice");
   const notice = Object.assign(document.createElement("div"), { className: "notice notice-due d-block", role: "alert" });
-  const words = Object.assign(document.createElement("p"), { textContent: place.dataset.unsent });
-  const copy = { className: "form-control mt-2", readOnly: true, ariaLabel: place.dataset.unsent, value: texts.join("\n\n") };
-  notice.append(words, ...(copy.value ? [Object.assign(document.createElement("textarea"), copy)] : []));
+  const message = Object.assign(document.createElement("p"), { textContent: offlineNotice.dataset.unsent });
+  const copy = { className: "form-control mt-2", readOnly: true, ariaLabel: offlineNotice.dataset.unsent, value: texts.join("\n\n") };
+  notice.append(message, ...(copy.value ? [Object.assign(document.createElement("textarea"), copy)] : []));
   notice.dataset.broughtBack = "";
-  place.after(notice);
+  offlineNotice.after(notice);
 }
 
-function read(storage = "sessionStorage") {
+function readSnapshots(storage = "sessionStorage") {
   try {
     return JSON.parse(window[storage].getItem(KEY)) ?? [];
   } catch {
@@ -171,9 +173,9 @@ function read(storage = "sessionStorage") {
   }
 }
 
-function write(all, storage = "sessionStorage") {
+function writeSnapshots(snapshots, storage = "sessionStorage") {
   try {
-    if (all.length > 0) window[storage].setItem(KEY, JSON.stringify(all));
+    if (snapshots.length > 0) window[storage].setItem(KEY, JSON.stringify(snapshots));
     else window[storage].removeItem(KEY);
   } catch {
     // the browser allows no storage

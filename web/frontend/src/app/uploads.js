@@ -1,18 +1,19 @@
-// Uploads: how far they are, the size checked before sending, and the new edition chosen in the form beside it.
+// File uploads: shows progress, checks the size before sending, and selects a newly uploaded edition in
+// the task form.
 
 export function startUploads(htmx) {
-  // Before htmx hears of it: what is too large is not sent at all.
+  // Listens in the capture phase to stop an oversized upload before htmx sends it.
   document.addEventListener(
     "submit",
     (event) => {
-      if (!event.target.matches("form[data-upload]") || fits(event.target)) return;
+      if (!event.target.matches("form[data-upload]") || checkSize(event.target)) return;
       event.preventDefault();
       event.stopImmediatePropagation();
     },
     { capture: true },
   );
 
-  // A file that is chosen and not sent would be left behind by the form beside it.
+  // Upload at once, because submitting the neighbouring form would discard the selected file.
   document.addEventListener("change", ({ target }) => {
     if (target.matches("[data-upload-at-once] [type=file]") && target.files.length > 0) target.form.requestSubmit();
   });
@@ -21,10 +22,10 @@ export function startUploads(htmx) {
     const form = event.target.closest?.("form[data-upload]");
     if (!form) return;
     const { loaded, total, lengthComputable } = event.detail;
-    show(form, lengthComputable && total > 0 ? Math.round((loaded / total) * 100) : 0);
+    showProgress(form, lengthComputable && total > 0 ? Math.round((loaded / total) * 100) : 0);
   });
 
-  // What was refused comes back as the same form with words beside the field: it is shown, not only reported.
+  // A rejected upload returns the form with error messages, so let htmx swap it in.
   document.addEventListener("htmx:beforeSwap", (event) => {
     if (event.detail.requestConfig?.elt?.matches?.("form[data-upload]") && [422, 503].includes(event.detail.xhr.status)) {
       event.detail.shouldSwap = true;
@@ -32,8 +33,8 @@ export function startUploads(htmx) {
     }
   });
 
-  for (const over of ["htmx:afterRequest", "htmx:xhr:abort", "htmx:sendError"]) {
-    document.addEventListener(over, (event) => {
+  for (const eventName of ["htmx:afterRequest", "htmx:xhr:abort", "htmx:sendError"]) {
+    document.addEventListener(eventName, (event) => {
       const bar = event.target.closest?.("form[data-upload]")?.querySelector("[data-upload-progress]");
       if (bar) bar.hidden = true;
     });
@@ -44,11 +45,11 @@ export function startUploads(htmx) {
     if (cancel) htmx.trigger(cancel.closest("form"), "htmx:abort");
   });
 
-  // The list of files has been drawn anew: the form of the task sends on what stands in it now.
+  // After the file list reloads, copy its current files into the task form.
   document.addEventListener("htmx:afterSwap", (event) => {
     const offered = event.target.dataset?.offered;
     if (offered === undefined) return;
-    for (const carried of document.querySelectorAll("input[data-follows-files]")) carried.value = offered;
+    for (const input of document.querySelectorAll("input[data-follows-files]")) input.value = offered;
   });
 
   document.addEventListener("change", ({ target }) => {
@@ -65,7 +66,7 @@ export function startUploads(htmx) {
     const { kind, value, label } = event.detail;
     for (const select of document.querySelectorAll(`select[data-reference="${CSS.escape(kind)}"]`)) {
       if (select.disabled || select.closest("fieldset[disabled]")) continue;
-      let option = [...select.options].find((known) => known.value === value);
+      let option = [...select.options].find((candidate) => candidate.value === value);
       if (!option) {
         option = new Option(label, value);
         select.options[0].textContent = select.dataset.choose;
@@ -79,12 +80,12 @@ export function startUploads(htmx) {
   });
 }
 
-// What was said of the choice before is not said of this one.
+// Removes a field's error, which applied to its previous value.
 function withdrawError(field) {
   const id = `${field.id}-error`;
   document.getElementById(id)?.remove();
   field.removeAttribute("aria-invalid");
-  const others = (field.getAttribute("aria-describedby") ?? "").split(" ").filter((one) => one && one !== id);
+  const others = (field.getAttribute("aria-describedby") ?? "").split(" ").filter((describedById) => describedById && describedById !== id);
   if (others.length > 0) field.setAttribute("aria-describedby", others.join(" "));
   else field.removeAttribute("aria-describedby");
   field.closest(".field")?.classList.remove("has-error", "has-question");
@@ -95,7 +96,7 @@ function withdrawError(field) {
   if (!summary.querySelector("li a")) summary.remove();
 }
 
-function fits(form) {
+function checkSize(form) {
   const input = form.querySelector('input[type="file"]');
   const limit = Number(form.dataset.uploadLimit);
   const files = [...input.files];
@@ -105,17 +106,17 @@ function fits(form) {
     error.hidden = true;
     return true;
   }
-  const largest = files.reduce((one, other) => (other.size > one.size ? other : one));
+  const largest = files.reduce((largestSoFar, file) => (file.size > largestSoFar.size ? file : largestSoFar));
   error.querySelector("[data-upload-error]").textContent = form.dataset.uploadTooLarge.replace("{name}", largest.name);
   error.hidden = false;
   input.focus();
   return false;
 }
 
-function show(form, percent) {
+function showProgress(form, percent) {
   const bar = form.querySelector("[data-upload-progress]");
   bar.hidden = false;
   bar.querySelector("progress").value = percent;
-  const words = bar.querySelector("[data-upload-words]");
-  words.textContent = percent < 100 ? words.dataset.sending.replace("{percent}", percent) : words.dataset.checking;
+  const label = bar.querySelector("[data-upload-words]");
+  label.textContent = percent < 100 ? label.dataset.sending.replace("{percent}", percent) : label.dataset.checking;
 }

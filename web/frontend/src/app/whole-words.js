@@ -1,8 +1,9 @@
-// Keeps our own terms on one line where the browsers' Thai dictionary cuts them (การก|ลาง, รอก|ลั่น), and spans of years; no character is added.
+// Prevents line breaks inside year ranges and in terms that browsers' Thai dictionaries split wrongly
+// (การก|ลาง, รอก|ลั่น), without adding characters.
 
 const TERMS = /(บูรณาการ(?:กลาง)?|(?:การ|รอ|ผล)?กลั่นกรอง|แผนกลุ่ม|แผนกลับ|ยุทธศาสตร์ฯ?|\d{4}–\d{4})/;
-const PLACES = ".capacity, h1, h2, summary, .crumbs, .page-head, .chip, .timeline, .task-rows, .table";
-const LEFT_ALONE = "whole-words, .typed, [data-own-width], textarea, select, svg";
+const CONTAINERS = ".capacity, h1, h2, summary, .crumbs, .page-head, .chip, .timeline, .task-rows, .table";
+const EXCLUDED = "whole-words, .typed, [data-own-width], textarea, select, svg";
 
 export function startWholeWords() {
   keepWhole();
@@ -10,20 +11,20 @@ export function startWholeWords() {
 }
 
 function keepWhole() {
-  for (const place of document.querySelectorAll(PLACES)) {
-    const walker = document.createTreeWalker(place, NodeFilter.SHOW_TEXT);
+  for (const container of document.querySelectorAll(CONTAINERS)) {
+    const walker = document.createTreeWalker(container, NodeFilter.SHOW_TEXT);
     const texts = [];
     while (walker.nextNode()) texts.push(walker.currentNode);
     for (const text of texts) {
-      if (TERMS.test(text.data) && !text.parentElement.closest(LEFT_ALONE)) text.replaceWith(wrapped(text.data));
+      if (TERMS.test(text.data) && !text.parentElement.closest(EXCLUDED)) text.replaceWith(wrapTerms(text.data));
     }
   }
 }
 
-// One element for the whole text, so that it stays one item of a flex box; of names that no rule for spans meets.
-function wrapped(text) {
-  const all = document.createElement("whole-words");
+// A single wrapper keeps the text one flex item. Custom tag names avoid the CSS rules for spans.
+function wrapTerms(text) {
+  const wrapper = document.createElement("whole-words");
   const parts = text.split(TERMS);
-  all.append(...parts.map((part, at) => (at % 2 ? Object.assign(document.createElement("whole-word"), { textContent: part }) : part)));
-  return all;
+  wrapper.append(...parts.map((part, index) => (index % 2 ? Object.assign(document.createElement("whole-word"), { textContent: part }) : part)));
+  return wrapper;
 }

@@ -1,40 +1,40 @@
-// Comments pinned to steps: the server keeps and lists them; here they stand on their shapes and open in a dialog.
+// Shows the comments on steps as pins on their shapes, and opens the server-rendered list in a dialog.
 import { is } from "bpmn-js/lib/util/ModelUtil";
 import { showShape } from "./view.js";
 
-/** `saved` waits until the server knows all steps that were drawn. */
-export function startComments({ modeler, place, dialog, saved }) {
-  const [list, button] = [dialog.querySelector("[data-comments]"), place.querySelector("[data-open-comments]")];
+/** Start the comment pins and dialog. `saved()` resolves once the server has the current diagram. */
+export function startComments({ modeler, place: container, dialog, saved }) {
+  const [list, button] = [dialog.querySelector("[data-comments]"), container.querySelector("[data-open-comments]")];
   const [overlays, shapes] = [modeler.get("overlays"), modeler.get("elementRegistry")];
   const stepOf = (shape) => (is(shape, "bpmn:FlowNode") ? (shape.labelTarget ?? shape).id : "");
 
-  async function load(address, request) {
-    const answer = await fetch(address, { ...request, headers: { "HX-Request": "true" } }).catch(() => undefined);
-    const isListed = answer?.status === 422 || (answer?.ok && !answer.redirected);
+  async function load(url, request) {
+    const response = await fetch(url, { ...request, headers: { "HX-Request": "true" } }).catch(() => undefined);
+    const isListed = response?.status === 422 || (response?.ok && !response.redirected);
     dialog.querySelector("[data-comments-failed]").hidden = isListed;
     if (!isListed) return;
-    const begun = [...list.querySelectorAll("textarea")].filter(({ value, form }) => value && form !== request?.form);
-    list.innerHTML = await answer.text();
-    for (const { id, value } of begun) Object.assign(document.getElementById(id) ?? {}, { value });
-    pin();
+    const unsentReplies = [...list.querySelectorAll("textarea")].filter(({ value, form }) => value && form !== request?.form);
+    list.innerHTML = await response.text();
+    for (const { id, value } of unsentReplies) Object.assign(document.getElementById(id) ?? {}, { value });
+    drawPins();
   }
 
   async function open(step) {
     await saved();
     await load(`${list.dataset.comments}?${new URLSearchParams({ step })}`);
     if (!dialog.open) dialog.showModal();
-    const waiting = [...list.querySelectorAll("[data-unanswered]")].find(({ dataset }) => !step || dataset.comment === step);
-    (waiting ?? list.querySelector("[data-new-comment]"))?.querySelector("textarea")?.focus();
+    const firstUnanswered = [...list.querySelectorAll("[data-unanswered]")].find(({ dataset }) => !step || dataset.comment === step);
+    (firstUnanswered ?? list.querySelector("[data-new-comment]"))?.querySelector("textarea")?.focus();
   }
 
-  function pin() {
+  function drawPins() {
     overlays.remove({ type: "comment" });
-    const lines = [...list.querySelectorAll("[data-comment]")];
-    const waiting = (some) => some.filter((line) => line.hasAttribute("data-unanswered")).length;
-    Object.assign(button.querySelector(".chip"), { textContent: waiting(lines), hidden: !waiting(lines) });
-    for (const step of new Set(lines.map(({ dataset }) => dataset.comment))) {
+    const comments = [...list.querySelectorAll("[data-comment]")];
+    const countUnanswered = (subset) => subset.filter((comment) => comment.hasAttribute("data-unanswered")).length;
+    Object.assign(button.querySelector(".chip"), { textContent: countUnanswered(comments), hidden: !countUnanswered(comments) });
+    for (const step of new Set(comments.map(({ dataset }) => dataset.comment))) {
       if (!shapes.get(step)) continue;
-      const count = waiting(lines.filter(({ dataset }) => dataset.comment === step));
+      const count = countUnanswered(comments.filter(({ dataset }) => dataset.comment === step));
       const html = Object.assign(document.createElement("button"), { type: "button", className: count ? "comment-pin is-waiting" : "comment-pin", title: button.title, ariaLabel: button.title });
       html.append(button.querySelector("svg").cloneNode(true), count ? String(count) : "");
       html.addEventListener("click", () => open(step));
@@ -57,6 +57,6 @@ export function startComments({ modeler, place, dialog, saved }) {
     dialog.close();
     showShape(modeler, step);
   });
-  modeler.on(["import.done", "commandStack.changed"], pin);
-  pin();
+  modeler.on(["import.done", "commandStack.changed"], drawPins);
+  drawPins();
 }

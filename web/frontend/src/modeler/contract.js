@@ -1,7 +1,7 @@
 // The actions of a shipped process, and what is fixed about its steps (web/processes/text/fixed_steps.py).
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { extensionOf } from "./extensions.js";
-import { withPresent } from "./pickers.js";
+import { withCurrentValue } from "./pickers.js";
 
 const ACTION = "saanphaen:action";
 
@@ -14,10 +14,10 @@ function isBound(contract, element) {
 
 // As `Contract.action_at`: the attribute decides, then the step's shipped ID, then its job type.
 function actionOf({ actions }, element) {
-  const named = (name) => actions.find(({ value }) => value === name);
+  const findAction = (name) => actions.find(({ value }) => value === name);
   const attribute = getBusinessObject(element).get(ACTION);
-  if (attribute !== undefined) return named(attribute);
-  return actions.find(({ step }) => step === element.id) ?? named(extensionOf(element, "zeebe:TaskDefinition")?.get("type"));
+  if (attribute !== undefined) return findAction(attribute);
+  return actions.find(({ step }) => step === element.id) ?? findAction(extensionOf(element, "zeebe:TaskDefinition")?.get("type"));
 }
 
 const actionName = (contract, element) => getBusinessObject(element).get(ACTION) ?? actionOf(contract, element)?.value ?? "";
@@ -42,7 +42,7 @@ export function actionFields(contract, element, translate) {
       get: (target) => actionName(contract, target),
       // An empty attribute also turns off the action that the step's ID would give it.
       set: ({ modeling }, target, value) => modeling.updateProperties(target, { [ACTION]: value || (isTask ? "" : undefined) }),
-      options: (target) => [{ value: "", label: translate("Nothing: it is the office's own step") }, ...withPresent(actions, actionName(contract, target))],
+      options: (target) => [{ value: "", label: translate("Nothing: it is the office's own step") }, ...withCurrentValue(actions, actionName(contract, target))],
     },
   ];
 }
@@ -51,7 +51,7 @@ export function actionFields(contract, element, translate) {
 export function markFixedSteps(modeler, contract) {
   const overlays = modeler.get("overlays");
   const badge = document.querySelector("[data-fixed-badge]").content.firstElementChild;
-  const mark = () => {
+  const drawBadges = () => {
     overlays.remove({ type: "fixed" });
     for (const shape of modeler.get("elementRegistry").filter((element) => element.parent)) {
       const notes = fixedNotes(contract, shape);
@@ -62,6 +62,6 @@ export function markFixedSteps(modeler, contract) {
       overlays.add(shape.id, "fixed", { position: { bottom: 12, left: -9 }, html });
     }
   };
-  modeler.on(["import.done", "commandStack.changed"], mark);
-  mark();
+  modeler.on(["import.done", "commandStack.changed"], drawBadges);
+  drawBadges();
 }

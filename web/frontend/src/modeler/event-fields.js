@@ -1,7 +1,7 @@
-// The fields of events that wait: for how long, and for which message.
+// The panel fields of timer and message events.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { daysField } from "./number-field.js";
-import { NOTHING, inWords, withPresent } from "./pickers.js";
+import { NOTHING, inWords, withCurrentValue } from "./pickers.js";
 import { startFields, startOf } from "./start-fields.js";
 import { readWait, writeWait } from "./waits.js";
 
@@ -10,18 +10,21 @@ const definitionOf = (element, type) => getBusinessObject(element).get("eventDef
 
 const TIMES = ["timeDate", "timeDuration", "timeCycle"];
 
-/** Tell whether an event starts a process, not a part of one that is running. */
+/** Return whether an event is a start event outside an event sub-process. */
 export const startsProcess = (element) => is(element, "bpmn:StartEvent") && !getBusinessObject(element).$parent?.get("triggeredByEvent");
 
-/** Tell how a timer says its time: days, period, due, a kind of start, or other; undefined where the element is none. */
+/**
+ * Return how a timer is specified (days, period, due, a start kind or other), or undefined if the element
+ * is not a timer.
+ */
 export function waitKind(element) {
   const timer = definitionOf(element, "bpmn:TimerEventDefinition");
   if (!timer) return undefined;
   if (getBusinessObject(element).get("saanphaen:at") === "due") return "due";
-  const otherwise = TIMES.some((name) => timer.get(name)) ? "other" : ""; // also while it is empty: its field stays
-  if (startsProcess(element)) return startOf(timer)?.kind ?? otherwise;
+  const fallbackKind = TIMES.some((name) => timer.get(name)) ? "other" : ""; // also while it is empty: its field stays
+  if (startsProcess(element)) return startOf(timer)?.kind ?? fallbackKind;
   const wait = readWait(timeOf(timer));
-  if (!wait) return otherwise;
+  if (!wait) return fallbackKind;
   return wait.whole ? "period" : "days";
 }
 
@@ -29,12 +32,12 @@ const timeOf = (timer) => (timer.get("timeDuration") ?? timer.get("timeDate"))?.
 
 export function waitFields(element, translate) {
   const timer = definitionOf(element, "bpmn:TimerEventDefinition");
-  const say = ({ modeling, bpmnFactory }, target, property, body) => {
-    const none = Object.fromEntries(TIMES.map((name) => [name, undefined]));
-    modeling.updateModdleProperties(target, timer, { ...none, [property]: bpmnFactory.create("bpmn:FormalExpression", { body }) });
+  const setTimer = ({ modeling, bpmnFactory }, target, property, body) => {
+    const clearedTimes = Object.fromEntries(TIMES.map((name) => [name, undefined]));
+    modeling.updateModdleProperties(target, timer, { ...clearedTimes, [property]: bpmnFactory.create("bpmn:FormalExpression", { body }) });
   };
-  if (startsProcess(element)) return startFields(timer, waitKind(element), say, translate);
-  const write = (services, target, text) => say(services, target, text.startsWith("=add working days") ? "timeDate" : "timeDuration", text);
+  if (startsProcess(element)) return startFields(timer, waitKind(element), setTimer, translate);
+  const write = (services, target, text) => setTimer(services, target, text.startsWith("=add working days") ? "timeDate" : "timeDuration", text);
   const atTask = is(element, "bpmn:BoundaryEvent") && is(element.host, "bpmn:UserTask");
   const { due, ...others } = WAITS;
   const kind = waitKind(element);
@@ -58,34 +61,37 @@ export function waitFields(element, translate) {
   return fields;
 }
 
-/** Find what names a message in an element: the definition of an event, or a task that sends or receives. */
+/**
+ * Return the object that holds an element's message reference: its event definition or the receive task
+ * itself.
+ */
 export const messageHolder = (element) =>
   definitionOf(element, "bpmn:MessageEventDefinition") ?? (is(element, "bpmn:ReceiveTask") ? getBusinessObject(element) : undefined);
 
 export function messageFields(element, translate, choices) {
   const holder = messageHolder(element);
   const root = rootOf(holder);
-  const messages = () => (root?.get("rootElements") ?? []).filter((each) => is(each, "bpmn:Message"));
-  const present = () => holder.get("messageRef");
-  const subscription = () => present()?.get("extensionElements")?.get("values").find((value) => is(value, "zeebe:Subscription"));
+  const messages = () => (root?.get("rootElements") ?? []).filter((candidate) => is(candidate, "bpmn:Message"));
+  const currentMessage = () => holder.get("messageRef");
+  const subscription = () => currentMessage()?.get("extensionElements")?.get("values").find((value) => is(value, "zeebe:Subscription"));
   const fields = [
     {
       id: "message",
       label: "Message",
       kind: "select",
-      get: () => present()?.get("name") ?? "",
+      get: () => currentMessage()?.get("name") ?? "",
       set: (services, target, name) => {
-        const message = name ? (messages().find((each) => each.get("name") === name) ?? newMessage(services, target, root, name, choices.keys[0]?.value)) : undefined;
+        const message = name ? (messages().find((candidate) => candidate.get("name") === name) ?? newMessage(services, target, root, name, choices.keys[0]?.value)) : undefined;
         services.modeling.updateModdleProperties(target, holder, { messageRef: message });
       },
       options: () => {
-        const own = messages().map((each) => each.get("name")).filter((name) => name && !choices.messages.some(({ value }) => value === name));
-        const fresh = freeName(`${translate("Message")} ${getBusinessObject(element).name?.trim() || messages().length + 1}`, messages());
-        return [NOTHING, ...choices.messages, ...own.map((name) => ({ value: name, label: name })), { value: fresh, label: translate("A new message") }];
+        const customNames = messages().map((candidate) => candidate.get("name")).filter((name) => name && !choices.messages.some(({ value }) => value === name));
+        const newName = freeName(`${translate("Message")} ${getBusinessObject(element).name?.trim() || messages().length + 1}`, messages());
+        return [NOTHING, ...choices.messages, ...customNames.map((name) => ({ value: name, label: name })), { value: newName, label: translate("A new message") }];
       },
     },
   ];
-  const message = present();
+  const message = currentMessage();
   if (!message) return fields;
   if (!choices.messages.some(({ value }) => value === message.get("name"))) {
     fields.push({ id: "message-name", label: "Name of the message", kind: "text", get: () => message.get("name") ?? "", set: ({ modeling }, target, name) => modeling.updateModdleProperties(target, message, { name }) });
@@ -96,7 +102,7 @@ export function messageFields(element, translate, choices) {
     kind: "select",
     get: () => subscription()?.get("correlationKey") ?? "",
     set: (services, target, key) => writeKey(services, target, message, subscription(), key),
-    options: () => [NOTHING, ...withPresent(choices.keys, subscription()?.get("correlationKey"))],
+    options: () => [NOTHING, ...withCurrentValue(choices.keys, subscription()?.get("correlationKey"))],
   });
   return fields;
 }
@@ -107,7 +113,7 @@ function freeName(name, others) {
   return free;
 }
 
-// Nothing where the element has just been taken out, and the panel does not know yet.
+// Returns undefined for an element that was deleted while the panel still shows it.
 function rootOf(node) {
   return !node || is(node, "bpmn:Definitions") ? node : rootOf(node.$parent);
 }

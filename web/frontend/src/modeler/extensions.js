@@ -1,4 +1,4 @@
-// Reading and writing the extension elements of a shape, each change one step of undo.
+// Reads and writes a shape's extension elements. Each write is one undo step.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 
 export function extensionOf(element, type) {
@@ -6,30 +6,33 @@ export function extensionOf(element, type) {
   return values.find((value) => is(value, type));
 }
 
-/** Write attributes into the extension element of this type; it is made where it is missing, taken out where `attributes` is null. */
+/**
+ * Set attributes on the extension element of this type, creating it if needed. Null `attributes` remove
+ * it.
+ */
 export function writeExtension({ modeling, bpmnFactory }, element, type, attributes) {
   const owner = getBusinessObject(element);
   const holder = owner.get("extensionElements");
-  const present = extensionOf(element, type);
-  if (present && attributes) {
-    modeling.updateModdleProperties(element, present, attributes);
+  const existing = extensionOf(element, type);
+  if (existing && attributes) {
+    modeling.updateModdleProperties(element, existing, attributes);
     return;
   }
-  if (!present && !attributes) return;
+  if (!existing && !attributes) return;
   if (!holder) {
-    const made = bpmnFactory.create("bpmn:ExtensionElements", { values: [] });
-    made.$parent = owner;
+    const newHolder = bpmnFactory.create("bpmn:ExtensionElements", { values: [] });
+    newHolder.$parent = owner;
     const value = bpmnFactory.create(type, attributes);
-    value.$parent = made;
-    made.get("values").push(value);
-    modeling.updateProperties(element, { extensionElements: made });
+    value.$parent = newHolder;
+    newHolder.get("values").push(value);
+    modeling.updateProperties(element, { extensionElements: newHolder });
     return;
   }
-  const rest = holder.get("values").filter((value) => value !== present);
+  const values = holder.get("values").filter((value) => value !== existing);
   if (attributes) {
     const value = bpmnFactory.create(type, attributes);
     value.$parent = holder;
-    rest.push(value);
+    values.push(value);
   }
-  modeling.updateModdleProperties(element, holder, { values: rest });
+  modeling.updateModdleProperties(element, holder, { values: values });
 }

@@ -1,20 +1,24 @@
-// What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
+// Shows the server's validation findings on the shapes and in a list, with buttons that open the field or
+// apply a fix.
 import { stuckPaths } from "./stuck-path.js";
 
-const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
-const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
+const ACTION_LABELS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
+const DRAW_LABELS = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
 
-/** Make `show(problems, file, deadline)`; without `mend` the draft can only be looked at, and there are no buttons. */
-export function startFindings({ modeler, place, mend, draft, files }) {
-  const [list, count] = ["[data-findings]", "[data-findings-count]"].map((name) => place.querySelector(name));
+/**
+ * Return `show(problems, file, deadline)`. `mend` applies a fix; it is omitted for a read-only draft,
+ * which has no buttons.
+ */
+export function startFindings({ modeler, place: container, mend, draft, files }) {
+  const [list, count] = ["[data-findings]", "[data-findings-count]"].map((name) => container.querySelector(name));
   const shapes = modeler.get("elementRegistry");
-  const board = modeler.get("canvas");
+  const canvas = modeler.get("canvas");
   const overlays = modeler.get("overlays");
   const translate = modeler.get("translate");
   const stuck = stuckPaths(modeler);
   let marked = [];
 
-  function line(problem, isHere) {
+  function renderFinding(problem, isInThisFile) {
     const item = document.createElement("li");
     item.className = problem.refuses ? "finding is-refusing" : "finding";
     item.dataset.finding = problem.mark;
@@ -24,8 +28,8 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     text.append(message, remedy);
     if (problem.cause) text.prepend(Object.assign(document.createElement("span"), { textContent: problem.cause }));
     item.append(text);
-    if (mend) item.append(...[problem.button, isHere && problem.other].filter((one) => one && one.act !== "none").map((one) => button({ ...problem, button: one }, isHere)));
-    if (problem.path) item.append(stuck.steps(problem.path, isHere));
+    if (mend) item.append(...[problem.button, isInThisFile && problem.other].filter((action) => action && action.act !== "none").map((action) => renderButton({ ...problem, button: action }, isInThisFile)));
+    if (problem.path) item.append(stuck.steps(problem.path, isInThisFile));
     if (problem.consequences.length) item.append(consequences(problem.consequences));
     return item;
   }
@@ -37,29 +41,29 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     return details;
   }
 
-  function button(problem, isHere) {
+  function renderButton(problem, isInThisFile) {
     const { act, of } = problem.button;
-    if (act === "files" || act === "law" || !isHere) {
-      const link = Object.assign(document.createElement("a"), { className: "btn btn-sm btn-quiet", textContent: translate(act === "law" ? WORDS.law : WORDS.files) });
+    if (act === "files" || act === "law" || !isInThisFile) {
+      const link = Object.assign(document.createElement("a"), { className: "btn btn-sm btn-quiet", textContent: translate(act === "law" ? ACTION_LABELS.law : ACTION_LABELS.files) });
       link.href = act === "law" ? draft : act === "files" || !/\.(bpmn|xml)$/i.test(problem.file) ? files : `?file=${encodeURIComponent(problem.file)}`;
       return link;
     }
-    if (act === "connect") return choice(problem);
-    const made = Object.assign(document.createElement("button"), { type: "button", className: "btn btn-sm btn-quiet", textContent: translate((act === "draw" && DRAWN[of[0]]) || WORDS[act]) });
-    made.dataset.mend = of[0] ?? act;
-    made.addEventListener("click", (event) => mend(problem, event));
-    return made;
+    if (act === "connect") return renderStepPicker(problem);
+    const fixButton = Object.assign(document.createElement("button"), { type: "button", className: "btn btn-sm btn-quiet", textContent: translate((act === "draw" && DRAW_LABELS[of[0]]) || ACTION_LABELS[act]) });
+    fixButton.dataset.mend = of[0] ?? act;
+    fixButton.addEventListener("click", (event) => mend(problem, event));
+    return fixButton;
   }
 
-  // A line has two ends: the other one is chosen by its name, and nothing is drawn before the button is pressed.
-  function choice(problem) {
-    const words = translate(DRAWN[problem.button.of[0]]);
-    const steps = Object.assign(document.createElement("select"), { className: "form-select form-select-sm", required: true, ariaLabel: words });
-    steps.append(new Option(words, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value, false, problem.deleted_flow?.includes(value))));
+  // Renders a form for choosing the other end of a new flow, which is drawn on submit.
+  function renderStepPicker(problem) {
+    const prompt = translate(DRAW_LABELS[problem.button.of[0]]);
+    const steps = Object.assign(document.createElement("select"), { className: "form-select form-select-sm", required: true, ariaLabel: prompt });
+    steps.append(new Option(prompt, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value, false, problem.deleted_flow?.includes(value))));
     const form = Object.assign(document.createElement("form"), { className: "finding-choice", hidden: steps.length < 2 });
-    const made = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a path") });
-    made.dataset.mend = problem.button.of[0];
-    form.append(steps, made);
+    const fixButton = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a path") });
+    fixButton.dataset.mend = problem.button.of[0];
+    form.append(steps, fixButton);
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       mend(problem, event, steps.value);
@@ -67,7 +71,7 @@ export function startFindings({ modeler, place, mend, draft, files }) {
     return form;
   }
 
-  function hintLine({ message, remedy }) {
+  function renderHint({ message, remedy }) {
     const item = Object.assign(document.createElement("li"), { className: "notice my-2" });
     const text = document.createElement("span");
     item.dataset.firstStep = "";
@@ -79,24 +83,24 @@ export function startFindings({ modeler, place, mend, draft, files }) {
   return (findings, file, deadline) => {
     const hints = findings.filter((finding) => finding.is_hint);
     const problems = findings.filter((finding) => !finding.is_hint);
-    Object.assign(place.querySelector("[data-deadline-warning]"), { textContent: deadline, hidden: !deadline });
-    for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) board.removeMarker(id, name);
+    Object.assign(container.querySelector("[data-deadline-warning]"), { textContent: deadline, hidden: !deadline });
+    for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) canvas.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];
     stuck.draw(problems, file);
-    const refusing = problems.filter(({ refuses }) => refuses).length;
+    const blockingCount = problems.filter(({ refuses }) => refuses).length;
     count.textContent = String(problems.length);
     count.hidden = hints.length > 0 && !problems.length;
-    count.className = refusing ? "chip chip-late" : problems.length ? "chip chip-due" : "chip chip-done";
+    count.className = blockingCount ? "chip chip-late" : problems.length ? "chip chip-due" : "chip chip-done";
     for (const problem of problems) {
       const shape = problem.file === file ? shapes.get(problem.element_id) : undefined;
-      if (!shape || shape === board.getRootElement()) continue;
+      if (!shape || shape === canvas.getRootElement()) continue;
       marked.push(shape.id);
-      board.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
+      canvas.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
       overlays.add(shape.id, "finding", { position: { top: -10, right: 12 }, html: badge(problem) });
     }
     if (!findings.length && !deadline) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
-    list.replaceChildren(...hints.map(hintLine), ...problems.map((problem) => line(problem, problem.file === file || !problem.file)));
+    list.replaceChildren(...hints.map(renderHint), ...problems.map((problem) => renderFinding(problem, problem.file === file || !problem.file)));
   };
 }
 

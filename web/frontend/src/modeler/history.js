@@ -1,7 +1,7 @@
 // Undo across edits that replace the whole diagram. An import clears the command stack, so its states are kept here as XML.
 import { replaceDiagram } from "./view.js";
 
-const MOST_STATES = 50;
+const MAX_STATES = 50;
 
 /** Extend undo and redo. Returns `replace({ xml, added, removed })`, which shows a diagram as one step of undo. */
 export function startHistory(modeler, changeForms) {
@@ -9,20 +9,20 @@ export function startHistory(modeler, changeForms) {
   const native = Object.fromEntries(["undo", "redo", "canUndo", "canRedo"].map((name) => [name, stack[name].bind(stack)]));
   const CAN = { undo: "canUndo", redo: "canRedo" };
   const states = { undo: [], redo: [] };
-  const drawn = async () => (await modeler.saveXML({ format: true })).xml;
+  const currentXml = async () => (await modeler.saveXML({ format: true })).xml;
   let replacing = false;
 
   // Shows a state. The current one and those on the command stack can then be reached by `back`.
   async function show({ xml, added = {}, removed = {} }, back, trigger) {
     replacing = true;
     try {
-      const left = [{ xml: await drawn(), added: removed, removed: added }];
-      while (native[CAN[back]]() && left.length < MOST_STATES) {
+      const previousStates = [{ xml: await currentXml(), added: removed, removed: added }];
+      while (native[CAN[back]]() && previousStates.length < MAX_STATES) {
         native[back]();
-        left.unshift({ xml: await drawn() });
+        previousStates.unshift({ xml: await currentXml() });
       }
       await replaceDiagram(modeler, xml);
-      states[back] = [...states[back], ...left].slice(-MOST_STATES);
+      states[back] = [...states[back], ...previousStates].slice(-MAX_STATES);
       changeForms(added, removed);
     } finally {
       replacing = false;
@@ -31,11 +31,11 @@ export function startHistory(modeler, changeForms) {
     modeler.get("canvas").focus();
   }
 
-  for (const [act, back] of [["undo", "redo"], ["redo", "undo"]]) {
-    stack[CAN[act]] = () => native[CAN[act]]() || states[act].length > 0;
-    stack[act] = () => {
-      if (replacing || !stack[CAN[act]]()) return undefined;
-      return native[CAN[act]]() ? native[act]() : show(states[act].pop(), back, act);
+  for (const [action, back] of [["undo", "redo"], ["redo", "undo"]]) {
+    stack[CAN[action]] = () => native[CAN[action]]() || states[action].length > 0;
+    stack[action] = () => {
+      if (replacing || !stack[CAN[action]]()) return undefined;
+      return native[CAN[action]]() ? native[action]() : show(states[action].pop(), back, action);
     };
   }
   modeler.on("commandStack.changed", 2000, ({ trigger }) => {

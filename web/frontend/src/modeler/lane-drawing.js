@@ -1,31 +1,32 @@
-// Adding lanes: the first comes around all that is drawn, with the pool that carries the name of the process; others come below.
+// Adds lanes. The first wraps the whole diagram in a pool named after the process, and later ones go below
+// it.
 import { getChildLanes } from "bpmn-js/lib/features/modeling/util/LaneUtil";
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { getBBox } from "diagram-js/lib/util/Elements";
 
-const HEADS = 60; // of pool and lane, where their names stand
-const AROUND = 50;
-const LEAST = { width: 700, height: 180 };
+const HEADER_WIDTH = 60; // the name bands of the pool and the lane
+const PADDING = 50;
+const MIN_SIZE = { width: 700, height: 180 };
 
 function LaneDrawing(canvas, commandStack, elementFactory, eventBus, modeling, selection) {
   const isPool = (shape) => is(shape, "bpmn:Participant") && getBusinessObject(shape).processRef;
 
   function poolAround(root) {
-    const drawn = root.children.length ? getBBox(root.children) : { x: 200, y: 160, width: 0, height: 0 };
-    const [width, height] = [Math.max(LEAST.width, drawn.width + HEADS + 2 * AROUND), Math.max(LEAST.height, drawn.height + 2 * AROUND)];
+    const bounds = root.children.length ? getBBox(root.children) : { x: 200, y: 160, width: 0, height: 0 };
+    const [width, height] = [Math.max(MIN_SIZE.width, bounds.width + HEADER_WIDTH + 2 * PADDING), Math.max(MIN_SIZE.height, bounds.height + 2 * PADDING)];
     const pool = elementFactory.createParticipantShape();
     getBusinessObject(pool).name = getBusinessObject(root).name;
-    return modeling.createShape(pool, { x: drawn.x - HEADS - AROUND, y: Math.round(drawn.y + (drawn.height - height) / 2), width, height }, root);
+    return modeling.createShape(pool, { x: bounds.x - HEADER_WIDTH - PADDING, y: Math.round(bounds.y + (bounds.height - height) / 2), width, height }, root);
   }
 
-  // Of several pools the one in which something is selected.
+  // Returns the pool that contains the selection, or else the first pool.
   function poolIn(root) {
     let [shape] = selection.get();
     while (shape && !isPool(shape)) shape = shape.parent;
     return shape ?? root.children.find(isPool);
   }
 
-  // One step of undo, however much is drawn for it.
+  // One command, so that a single undo removes both pool and lane.
   commandStack.registerHandler("lanes.add", function Add() {
     this.preExecute = (context) => {
       const pool = is(context.root, "bpmn:Process") ? poolAround(context.root) : poolIn(context.root);
@@ -37,15 +38,15 @@ function LaneDrawing(canvas, commandStack, elementFactory, eventBus, modeling, s
     };
   });
 
-  // The pool is where the name of its process is read and changed.
+  // Renaming a pool also renames its process.
   eventBus.on(["commandStack.element.updateLabel.postExecute", "commandStack.element.updateProperties.postExecute"], ({ context: { element, properties } }) => {
     const { name, processRef } = getBusinessObject(element);
     if (processRef && name && name !== processRef.name && (!properties || "name" in properties)) modeling.updateModdleProperties(element, processRef, { name });
   });
 
-  /** Add a lane, also from inside a folded sub-process, and tell of it by `lanes.added`. */
+  /** Add a lane, even from inside a collapsed sub-process, and fire `lanes.added`. */
   this.add = () => {
-    const root = [canvas.getRootElement(), ...canvas.getRootElements()].find((one) => is(one, "bpmn:Process") || one.children?.some(isPool));
+    const root = [canvas.getRootElement(), ...canvas.getRootElements()].find((candidate) => is(candidate, "bpmn:Process") || candidate.children?.some(isPool));
     if (!root) return;
     canvas.setRootElement(root);
     const context = { root };

@@ -1,18 +1,18 @@
-// A choice of long texts: each is read in full, what the diagram says is always among them, and another can be written.
+// A radio list of long texts, shown in full. It includes the current value and lets the user enter another.
 import { useState } from "@bpmn-io/properties-panel/preact/hooks";
 import { jsx, jsxs } from "@bpmn-io/properties-panel/preact/jsx-runtime";
 
 export function Listed({ id, element, label, getValue, setValue, getOptions, translate }) {
-  const [writes, setWrites] = useState(false);
+  const [isCustom, setIsCustom] = useState(false);
   const name = `bio-properties-panel-${id}`;
-  const present = getValue(element);
+  const currentValue = getValue(element);
   const choose = (value) => {
-    setWrites(false);
-    if (value !== present) setValue(value);
+    setIsCustom(false);
+    if (value !== currentValue) setValue(value);
   };
-  const radio = (key, words, checked, onChange) =>
-    jsxs("label", { class: "own-listed-choice", children: [jsx("input", { type: "radio", name, checked, onChange }), jsx("span", { children: words })] }, key);
-  const own = jsx("textarea", {
+  const radio = (key, caption, checked, onChange) =>
+    jsxs("label", { class: "own-listed-choice", children: [jsx("input", { type: "radio", name, checked, onChange }), jsx("span", { children: caption })] }, key);
+  const customInput = jsx("textarea", {
     class: "bio-properties-panel-input",
     "aria-label": translate("Write it here"),
     rows: 4,
@@ -28,11 +28,11 @@ export function Listed({ id, element, label, getValue, setValue, getOptions, tra
         jsx("legend", { id: `${name}-label`, class: "bio-properties-panel-label", children: label }),
         jsxs("details", {
           children: [
-            jsx("summary", { id: name, class: "bio-properties-panel-input", "aria-labelledby": `${name}-label ${name}`, "data-value": present, children: getOptions(element).find(({ value }) => value === present)?.label || translate("Not given") }),
-            radio("", translate("Not given"), !writes && !present, () => choose("")),
-            ...getOptions(element).map(({ value, label: words }) => radio(value, words, !writes && value === present, () => choose(value))),
-            radio("another", translate("Other (enter your own)"), writes, () => setWrites(true)),
-            writes && own,
+            jsx("summary", { id: name, class: "bio-properties-panel-input", "aria-labelledby": `${name}-label ${name}`, "data-value": currentValue, children: getOptions(element).find(({ value }) => value === currentValue)?.label || translate("Not given") }),
+            radio("", translate("Not given"), !isCustom && !currentValue, () => choose("")),
+            ...getOptions(element).map(({ value, label: caption }) => radio(value, caption, !isCustom && value === currentValue, () => choose(value))),
+            radio("another", translate("Other (enter your own)"), isCustom, () => setIsCustom(true)),
+            isCustom && customInput,
           ],
         }),
       ],

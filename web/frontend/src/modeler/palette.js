@@ -1,4 +1,4 @@
-// The palette: what people draw most, and only what the engine runs.
+// The palette, limited to common elements that the engine supports.
 import { getBusinessObject } from "bpmn-js/lib/util/ModelUtil";
 
 const TOOLS = [
@@ -38,21 +38,21 @@ function PaletteProvider(palette, create, elementFactory, spaceTool, lassoTool, 
 }
 PaletteProvider.$inject = ["palette", "create", "elementFactory", "spaceTool", "lassoTool", "handTool", "globalConnect", "laneDrawing", "translate"];
 
-// Of the menus beside a shape, what the engine would refuse is left out.
-const REFUSED = /data-store|participant-multiplicity|choreography/;
+// Entries that the engine does not support are removed from the replace menu.
+const UNSUPPORTED = /data-store|participant-multiplicity|choreography/;
 const IN_EVENT_SUB_PROCESS = /(error|escalation|compensation)-start$/;
 
-function OnlyWhatRuns(popupMenu) {
-  const runs = ({ parent }, id) => !REFUSED.test(id) && (!IN_EVENT_SUB_PROCESS.test(id) || getBusinessObject(parent)?.get("triggeredByEvent"));
-  const chosen = (target) => (entries) => Object.fromEntries(Object.entries(entries).filter(([id]) => runs(target, id)));
-  this.getPopupMenuEntries = chosen;
-  this.getPopupMenuHeaderEntries = chosen;
+function SupportedEntriesFilter(popupMenu) {
+  const isSupported = ({ parent }, id) => !UNSUPPORTED.test(id) && (!IN_EVENT_SUB_PROCESS.test(id) || getBusinessObject(parent)?.get("triggeredByEvent"));
+  const filterEntries = (target) => (entries) => Object.fromEntries(Object.entries(entries).filter(([id]) => isSupported(target, id)));
+  this.getPopupMenuEntries = filterEntries;
+  this.getPopupMenuHeaderEntries = filterEntries;
   popupMenu.registerProvider("bpmn-replace", 100, this);
 }
-OnlyWhatRuns.$inject = ["popupMenu"];
+SupportedEntriesFilter.$inject = ["popupMenu"];
 
 export const paletteModule = {
   __init__: ["onlyWhatRuns"],
   paletteProvider: ["type", PaletteProvider],
-  onlyWhatRuns: ["type", OnlyWhatRuns],
+  onlyWhatRuns: ["type", SupportedEntriesFilter],
 };

@@ -1,19 +1,20 @@
-// The panel beside the diagram: every field is a picker in the officer's own words; the rest of the standard stands below it.
+// The properties panel. Custom fields in plain language come first, followed by the bpmn-js groups listed
+// here. The other library groups would duplicate custom fields.
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
-import { clauseFields, conditionPlace, firstClause, likelyValue, textOf, writeText } from "./condition-fields.js";
+import { clauseFields, conditionLocation, firstClause, likelyValue, textOf, writeText } from "./condition-fields.js";
 import { readCondition, writeCondition } from "./conditions.js";
 import { actionFields, fixedNotes } from "./contract.js";
 import { dueFields } from "./due-fields.js";
 import { messageFields, messageHolder, startsProcess, waitFields, waitKind } from "./event-fields.js";
 import { entry } from "./fields.js";
 import { laneField } from "./lanes.js";
-import { attribute, inWords, pick, setting, withPresent } from "./pickers.js";
-import { whoFields } from "./who-fields.js";
+import { attribute, inWords, pick, setting, withCurrentValue } from "./pickers.js";
+import { assigneeFields } from "./who-fields.js";
 
 // Groups of the libraries that say something ours do not; the others would be a second way to the same setting.
-const KEPT = new Set(["signal", "error", "escalation", "link", "multiInstance", "inputs", "outputs", "headers", "compensation", "adHocCompletion", "activeElements", "script", "scriptImplementation", "assignmentDefinition", "taskDefinition"]);
-const OURS = /taskDefinitionRetries|completionCondition|CandidateGroups|ScheduleDueDate|taskDefinitionType|priorityDefinition/i;
-// How many of several are done, which a condition of theirs may ask for.
+const LIBRARY_GROUPS = new Set(["signal", "error", "escalation", "link", "multiInstance", "inputs", "outputs", "headers", "compensation", "adHocCompletion", "activeElements", "script", "scriptImplementation", "assignmentDefinition", "taskDefinition"]);
+const REPLACED_ENTRIES = /taskDefinitionRetries|completionCondition|CandidateGroups|ScheduleDueDate|taskDefinitionType|priorityDefinition/i;
+// The multi-instance counters that a completion condition may test.
 const COUNTS = { numberOfCompletedInstances: "How many are done", numberOfInstances: "How many there are" };
 
 const retries = { ...setting("taskDefinitionRetries", "zeebe:TaskDefinition", "retries", "Retries"), kind: "number", whole: true, min: 1, max: 100, units: ["times"], isOpen: true };
@@ -29,70 +30,74 @@ const documentation = {
   },
 };
 
-/** Make the panel; `known` has the values that conditions may ask for, as the server found them last; `pages` edit the other files. */
+/**
+ * Create the panel module. `known` holds the variables that conditions may test, as last reported by the
+ * server. `pages` holds the URLs of the form and table editors.
+ */
 export function panelModule({ choices, levels, offices, known, pages, file, contract, shared }) {
-  // Leads to the form or table that a step uses, else to a new one for it, and from there back to the step.
-  function fileLink(element, field, name, [present, other]) {
+  // Describes a link that edits the step's form or table, or creates one, and then returns to the step.
+  function fileLink(element, field, name, [editLabel, createLabel]) {
     const used = field.get(element);
     const query = new URLSearchParams({ ...(used && { [name]: used }), step: element.id, file, editor: "1" });
-    return { id: `${name}-page`, kind: "link", label: used ? present : other, get: () => `${pages[used ? name : `${name}s`]}?${query}` };
+    return { id: `${name}-page`, kind: "link", label: used ? editLabel : createLabel, get: () => `${pages[used ? name : `${name}s`]}?${query}` };
   }
 
   const law = attribute("legal-basis", "saanphaen:legalBasis", "Legal basis");
   const lawField = {
     ...law,
     kind: "listed",
-    options: (element) => withPresent(choices.laws, law.get(element)),
+    options: (element) => withCurrentValue(choices.laws, law.get(element)),
     set: (services, element, value) => {
-      choices.laws = withPresent(choices.laws, value); // what was written once can be chosen at the next step
+      choices.laws = withCurrentValue(choices.laws, value); // offer a custom entry for other steps too
       law.set(services, element, value);
     },
   };
 
   function valuesAt(element, translate) {
-    const places = known.places[element.source?.id ?? element.id] ?? known.places[""];
-    const values = places.map((number) => known.values[number]);
+    const indexes = known.places[element.source?.id ?? element.id] ?? known.places[""];
+    const values = indexes.map((index) => known.values[index]);
     if (!is(getBusinessObject(element).get("loopCharacteristics"), "bpmn:MultiInstanceLoopCharacteristics")) return values;
     return [...inWords(COUNTS, translate).map((count) => ({ ...count, kind: "number", choices: [] })), ...values];
   }
 
-  // When a flow is taken: always, for the rest, when something holds; an expression that says more stays as it is.
-  function wayField(element, translate, values) {
+  // Describes the field for when a flow is taken: always, by default, or on a condition. Complex
+  // expressions are preserved.
+  function flowModeField(element, translate, values) {
     const flow = getBusinessObject(element);
-    const place = conditionPlace(element);
-    const text = textOf(place);
-    const way = flow.get("sourceRef")?.get?.("default") === flow ? "default" : !text ? "always" : readCondition(text) ? "simple" : "other";
-    const ways = { always: "Always", default: "When no other condition is met", simple: "When this condition is met", ...(way === "other" && { other: "By an expression" }) };
+    const location = conditionLocation(element);
+    const text = textOf(location);
+    const mode = flow.get("sourceRef")?.get?.("default") === flow ? "default" : !text ? "always" : readCondition(text) ? "simple" : "other";
+    const modeLabels = { always: "Always", default: "When no other condition is met", simple: "When this condition is met", ...(mode === "other" && { other: "By an expression" }) };
     return {
-      way,
+      way: mode,
       id: "way",
       label: "Take this path",
       kind: "select",
-      get: () => way,
+      get: () => mode,
       set: (services, target, value) => {
-        if (way === "default") services.modeling.updateProperties(target.source, { default: undefined });
-        if (value === "simple") writeText(services, target, place, writeCondition({ joint: "and", clauses: [firstClause(likelyValue(values, target), target)] }));
-        else writeText(services, target, place, "");
+        if (mode === "default") services.modeling.updateProperties(target.source, { default: undefined });
+        if (value === "simple") writeText(services, target, location, writeCondition({ joint: "and", clauses: [firstClause(likelyValue(values, target), target)] }));
+        else writeText(services, target, location, "");
         if (value === "default") services.modeling.updateProperties(target.source, { default: flow });
       },
-      options: () => inWords(ways, translate),
+      options: () => inWords(modeLabels, translate),
     };
   }
 
   function conditionGroups(element, translate) {
-    const place = conditionPlace(element);
+    const location = conditionLocation(element);
     const isFlow = is(element, "bpmn:SequenceFlow");
-    if (!place || (isFlow && !isAny(element.source, ["bpmn:ExclusiveGateway", "bpmn:InclusiveGateway", "bpmn:Activity"]))) return [];
+    if (!location || (isFlow && !isAny(element.source, ["bpmn:ExclusiveGateway", "bpmn:InclusiveGateway", "bpmn:Activity"]))) return [];
     const values = valuesAt(element, translate);
-    const { way, ...field } = isFlow ? wayField(element, translate, values) : { way: textOf(place) && !readCondition(textOf(place)) ? "other" : "simple" };
-    const fields = [...(isFlow ? [field] : []), ...(way === "simple" ? clauseFields(place, values, translate) : [])];
-    const written = { id: "condition", label: "Expression", kind: "feel", feel: "required", get: () => textOf(place), set: (services, target, text) => writeText(services, target, place, text ?? "") };
-    const advanced = { id: "advanced", label: "Advanced", fields: [written], isFolded: way !== "other" };
-    return [{ id: "condition", label: place.label, fields }, ...(way === "default" ? [] : [advanced])].filter((group) => group.fields.length);
+    const { way: mode, ...field } = isFlow ? flowModeField(element, translate, values) : { way: textOf(location) && !readCondition(textOf(location)) ? "other" : "simple" };
+    const fields = [...(isFlow ? [field] : []), ...(mode === "simple" ? clauseFields(location, values, translate) : [])];
+    const expressionField = { id: "condition", label: "Expression", kind: "feel", feel: "required", get: () => textOf(location), set: (services, target, text) => writeText(services, target, location, text ?? "") };
+    const advanced = { id: "advanced", label: "Advanced", fields: [expressionField], isFolded: mode !== "other" };
+    return [{ id: "condition", label: location.label, fields }, ...(mode === "default" ? [] : [advanced])].filter((group) => group.fields.length);
   }
 
   function groupsOf(element, translate) {
-    if (is(element, "bpmn:Collaboration")) return []; // nobody sees its name: that of the process stands at its pool
+    if (is(element, "bpmn:Collaboration")) return []; // its name is never shown
     const general = [attribute("name", "name", "Name", { kind: isAny(element, ["bpmn:Activity", "bpmn:Gateway", "bpmn:Event"]) ? "long" : "text" })];
     const groups = [{ id: "what", label: "Basic details", fields: general }];
     const isTask = is(element, "bpmn:UserTask");
@@ -102,15 +107,15 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     if (is(element, "bpmn:Activity")) details.push(lawField, attribute("stage-name", "saanphaen:stageName", "Begins a stage named"));
     if (is(element, "bpmn:FlowNode")) details.push(...actionFields(contract, element, translate));
     if (isTask) {
-      const ladder = pick(attribute("ladder", "saanphaen:ladder", "Escalation policy"), choices.ladders);
+      const escalationPolicy = pick(attribute("ladder", "saanphaen:ladder", "Escalation policy"), choices.ladders);
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.unshift({ id: "until-when", label: "Deadline", fields: dueFields(element, translate, choices) });
       groups.push(
-        { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
+        { id: "who", label: "Assigned to", fields: assigneeFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((index) => known.values[index])) },
         { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
-        { id: "details", label: "Other details", fields: [ladder, priority, ...details] },
+        { id: "details", label: "Other details", fields: [escalationPolicy, priority, ...details] },
       );
     }
     if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
@@ -136,20 +141,21 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     }));
   }
 
-  // Of the groups of the libraries what ours do not say: a timer's only where its time is an expression.
-  function others(element, groups) {
-    const kept = groups.filter(({ id }) => KEPT.has(id) || (id === "timer" && waitKind(element) === "other"));
-    return kept.map((group) => (group.entries ? { ...group, entries: group.entries.filter(({ id }) => !OURS.test(id)) } : group)).filter(({ entries }) => entries?.length !== 0);
+  // Returns the library groups without duplicates of custom fields. The timer group is kept only for an
+  // expression.
+  function filterLibraryGroups(element, groups) {
+    const allowedGroups = groups.filter(({ id }) => LIBRARY_GROUPS.has(id) || (id === "timer" && waitKind(element) === "other"));
+    return allowedGroups.map((group) => (group.entries ? { ...group, entries: group.entries.filter(({ id }) => !REPLACED_ENTRIES.test(id)) } : group)).filter(({ entries }) => entries?.length !== 0);
   }
 
-  function OwnProvider(propertiesPanel, translate) {
+  function CustomProvider(propertiesPanel, translate) {
     this.getGroups = (element) => (groups) => {
-      const [own, rest] = [groupsOf(element, translate), others(element, groups)];
-      own.find(({ id }) => id === "own-wait")?.entries.push(...(rest.find(({ id }) => id === "timer")?.entries ?? [])); // right below the choice that asks for them
-      return [...own, ...rest.filter(({ id }) => id !== "timer")].map((group) => ({ ...group, translate }));
+      const [customGroups, libraryGroups] = [groupsOf(element, translate), filterLibraryGroups(element, groups)];
+      customGroups.find(({ id }) => id === "own-wait")?.entries.push(...(libraryGroups.find(({ id }) => id === "timer")?.entries ?? [])); // right below the choice that asks for them
+      return [...customGroups, ...libraryGroups.filter(({ id }) => id !== "timer")].map((group) => ({ ...group, translate }));
     };
-    propertiesPanel.registerProvider(100, this); // last: it sees what the others offer
+    propertiesPanel.registerProvider(100, this); // low priority, so that it receives the other providers' groups
   }
-  OwnProvider.$inject = ["propertiesPanel", "translate"];
-  return { __init__: ["ownProvider"], ownProvider: ["type", OwnProvider] };
+  CustomProvider.$inject = ["propertiesPanel", "translate"];
+  return { __init__: ["ownProvider"], ownProvider: ["type", CustomProvider] };
 }

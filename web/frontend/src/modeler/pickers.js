@@ -1,39 +1,39 @@
-// What the descriptions of fields have in common: attributes, settings of extension elements, and choices from the server.
+// Helpers that build field descriptors for attributes, extension elements and lists of choices.
 import { getBusinessObject } from "bpmn-js/lib/util/ModelUtil";
 import { extensionOf, writeExtension } from "./extensions.js";
 
 export const NOTHING = { value: "", label: "–" };
 
-/** Add what a diagram says to the choices, where no entry of them says it: it stays, and is shown as it is written. */
-export const withPresent = (choices, present) =>
-  !present || choices.some(({ value, children }) => value === present || children?.some((child) => child.value === present))
+/** Return the choices, with the diagram's current value appended if it is missing. */
+export const withCurrentValue = (choices, currentValue) =>
+  !currentValue || choices.some(({ value, children }) => value === currentValue || children?.some((child) => child.value === currentValue))
     ? choices
-    : [...choices, { value: present, label: present }];
+    : [...choices, { value: currentValue, label: currentValue }];
 
-/** Make choices of words by value, in the language of the page. */
-export const inWords = (words, translate) => Object.entries(words).map(([value, label]) => ({ value, label: translate(label) }));
+/** Convert a map of values to labels into translated choices. */
+export const inWords = (labels, translate) => Object.entries(labels).map(([value, label]) => ({ value, label: translate(label) }));
 
-export const attribute = (id, name, label, more = {}) => ({
+export const attribute = (id, name, label, overrides = {}) => ({
   id,
   label,
   kind: "text",
   get: (element) => getBusinessObject(element).get(name) ?? "",
   set: ({ modeling }, element, value) => modeling.updateProperties(element, { [name]: value || undefined }),
-  ...more,
+  ...overrides,
 });
 
-export const setting = (id, type, name, label, more = {}) => ({
+export const setting = (id, type, name, label, overrides = {}) => ({
   id,
   label,
   kind: "text",
   get: (element) => extensionOf(element, type)?.get(name) ?? "",
   set: (services, element, value) => writeExtension(services, element, type, { [name]: value || undefined }),
-  ...more,
+  ...overrides,
 });
 
-/** Let a field be a choice from a list, or nothing. */
+/** Turn a field into a select with an empty option. */
 export const pick = (field, choices) => ({
   ...field,
   kind: "select",
-  options: (element) => [NOTHING, ...withPresent(choices, field.get(element))],
+  options: (element) => [NOTHING, ...withCurrentValue(choices, field.get(element))],
 });

@@ -1,117 +1,117 @@
-// Keeps what is drawn on the server a moment after each change; what others drew meanwhile is put together with it.
+// Autosaves the diagram shortly after each change. The server merges it with other users' changes.
 import { isBusy, replaceDiagram } from "./view.js";
 
-const PAUSE = 1500;
+const SAVE_DELAY_MS = 1500;
 
-/** Send a diagram, and the one that it was made of, with some more fields and files. */
-export function sendDrawn(address, file, { xml, before, forms = {}, ...fields }) {
+/** Post a diagram with the version that it is based on (`before`), plus any form files and extra fields. */
+export function postDiagram(url, file, { xml, before, forms = {}, ...fields }) {
   const body = new FormData();
   for (const [name, value] of Object.entries({ file, ...fields })) body.append(name, value);
   body.append("files", new Blob([xml], { type: "application/xml" }), file);
   if (before) body.append("before", new Blob([before], { type: "application/xml" }), file);
   for (const [name, content] of Object.entries(forms)) body.append("files", new Blob([content], { type: "application/json" }), name);
   const token = document.querySelector('meta[name="csrf-token"]').content;
-  return fetch(address, { method: "POST", headers: { "X-CSRFToken": token }, body });
+  return fetch(url, { method: "POST", headers: { "X-CSRFToken": token }, body });
 }
 
-export function startSaving({ modeler, settings, addresses, state, conflict, onChecked }) {
+export function startSaving({ modeler, settings, addresses: urls, state, conflict, onChecked }) {
   let revision = settings.revision;
   let timer;
-  let running = Promise.resolve();
+  let saveQueue = Promise.resolve();
   let unsaved = false;
-  let kept = settings.xml; // on which is drawn: what the server had of this page when it answered last
-  let decided = {}; // whose change is kept where both changed the same step
-  let seen;
-  const brought = {}; // forms of pieces that the draft does not have yet, by file name
-  const dropped = new Set(); // form files that the server deletes unless a step uses them
+  let baseXml = settings.xml; // the merge base: this page's diagram as the server last acknowledged it
+  let conflictChoice = {}; // whose change is kept where both changed the same step
+  let seenRevision;
+  const pendingForms = {}; // forms of pieces that the draft does not have yet, by file name
+  const removedForms = new Set(); // form files that the server deletes unless a step uses them
 
-  const say = (words) => {
-    state.textContent = state.dataset[words];
-    state.dataset.state = words;
+  const showStatus = (status) => {
+    state.textContent = state.dataset[status];
+    state.dataset.state = status;
   };
-  const drawn = async () => (await modeler.saveXML({ format: true })).xml;
-  const send = (address, xml, before, more) => sendDrawn(address, settings.file, { xml, before, revision, forms: brought, drop: [...dropped].join("/"), ...more });
+  const currentXml = async () => (await modeler.saveXML({ format: true })).xml;
+  const send = (url, xml, before, extraFields) => postDiagram(url, settings.file, { xml, before, revision, forms: pendingForms, drop: [...removedForms].join("/"), ...extraFields });
   const save = async () => {
     if (!unsaved || conflict.open) return;
     unsaved = false;
-    say("saving");
+    showStatus("saving");
     try {
-      const xml = await drawn();
-      const [sent, gone] = [Object.keys(brought), [...dropped]];
-      const answer = await send(addresses.save, xml, kept, decided);
-      decided = {};
-      if (answer.status === 409) {
+      const xml = await currentXml();
+      const [sentForms, sentRemovals] = [Object.keys(pendingForms), [...removedForms]];
+      const response = await send(urls.save, xml, baseXml, conflictChoice);
+      conflictChoice = {};
+      if (response.status === 409) {
         unsaved = true;
-        await tellConflict(await answer.json(), xml);
+        await showConflict(await response.json(), xml);
         return;
       }
-      if (!answer.ok) throw new Error(`the server answered ${answer.status}`);
-      const told = await answer.json();
-      kept = xml;
-      for (const name of sent) delete brought[name];
-      for (const name of gone) dropped.delete(name);
-      if (told.merged) takeOver(told);
-      else revision = told.revision;
-      onChecked(told);
-      say(unsaved ? "changed" : "saved");
+      if (!response.ok) throw new Error(`the server answered ${response.status}`);
+      const result = await response.json();
+      baseXml = xml;
+      for (const name of sentForms) delete pendingForms[name];
+      for (const name of sentRemovals) removedForms.delete(name);
+      if (result.merged) applyMerged(result);
+      else revision = result.revision;
+      onChecked(result);
+      showStatus(unsaved ? "changed" : "saved");
     } catch (error) {
       unsaved = true;
-      say("failed");
-      timer = setTimeout(queue, 5000);
+      showStatus("failed");
+      timer = setTimeout(queueSave, 5000);
       console.error("the draft could not be saved", error);
     }
   };
-  // What others drew is shown once nobody is in the middle of something here; until then each save is put together anew.
-  const takeOver = (told) => {
-    const drawnOn = kept;
+  // Shows the merged diagram once the user is not editing. Until then, the server merges each save again.
+  const applyMerged = (result) => {
+    const mergeBase = baseXml;
     const show = async () => {
-      if (unsaved || kept !== drawnOn) return;
-      if (isBusy(modeler)) return void setTimeout(() => (running = running.then(show)), 300);
-      await replaceDiagram(modeler, told.merged);
-      [revision, kept] = [told.revision, told.merged];
-      onChecked(told);
-      say("merged");
+      if (unsaved || baseXml !== mergeBase) return;
+      if (isBusy(modeler)) return void setTimeout(() => (saveQueue = saveQueue.then(show)), 300);
+      await replaceDiagram(modeler, result.merged);
+      [revision, baseXml] = [result.revision, result.merged];
+      onChecked(result);
+      showStatus("merged");
     };
-    running = running.then(show).catch((error) => console.error("what others drew could not be shown", error));
+    saveQueue = saveQueue.then(show).catch((error) => console.error("what others drew could not be shown", error));
   };
-  const tellConflict = async ({ title, by, at, same, revision: theirs }, xml) => {
-    seen = theirs;
+  const showConflict = async ({ title, by, at, same, revision: serverRevision }, xml) => {
+    seenRevision = serverRevision;
     conflict.querySelector("[data-same]").textContent = same ?? "";
     for (const part of conflict.querySelectorAll("[data-if-same]")) part.hidden = !same;
     Object.assign(state, { textContent: title }).dataset.state = "stale";
     conflict.querySelector("h2").textContent = title;
     conflict.querySelector("[data-by]").textContent = `${by} · ${at}`;
     conflict.showModal();
-    const answer = await send(addresses.meanwhile, xml, kept);
+    const response = await send(urls.meanwhile, xml, baseXml);
     const sides = conflict.querySelector("[data-sides]");
-    if (answer.ok) sides.innerHTML = await answer.text();
+    if (response.ok) sides.innerHTML = await response.text();
     sides.dispatchEvent(new Event("htmx:load", { bubbles: true })); // so that its diagrams are drawn
   };
-  const queue = () => {
-    running = running.then(save);
-    return running;
+  const queueSave = () => {
+    saveQueue = saveQueue.then(save);
+    return saveQueue;
   };
 
   for (const button of conflict.querySelectorAll("[data-winner]")) {
     button.addEventListener("click", () => {
-      decided = { winner: button.dataset.winner, seen };
+      conflictChoice = { winner: button.dataset.winner, seen: seenRevision };
       conflict.close();
-      queue();
+      queueSave();
     });
   }
   modeler.on("commandStack.changed", ({ trigger }) => {
     if (trigger === "clear") return;
     unsaved = true;
-    say("changed");
+    showStatus("changed");
     clearTimeout(timer);
-    timer = setTimeout(queue, PAUSE);
+    timer = setTimeout(queueSave, SAVE_DELAY_MS);
   });
   conflict.querySelector("[data-keep-copy]").addEventListener("click", async () => {
-    const answer = await send(addresses.copy, await drawn());
-    if (!answer.ok) return;
+    const response = await send(urls.copy, await currentXml());
+    if (!response.ok) return;
     unsaved = false;
-    const { id } = await answer.json();
-    location.assign(addresses.edit.replace(/\/\d+\//, `/${id}/`));
+    const { id } = await response.json();
+    location.assign(urls.edit.replace(/\/\d+\//, `/${id}/`));
   });
   conflict.querySelector("[data-take-saved]").addEventListener("click", () => {
     unsaved = false;
@@ -124,38 +124,38 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
     const link = event.target.closest("a[href]");
     if (!link || !(unsaved || state.dataset.state === "saving") || link.hasAttribute("download")) return;
     event.preventDefault();
-    await queue();
+    await queueSave();
     if (!unsaved) location.assign(link.href);
   });
-  const bring = (forms) => {
-    const known = settings.choices.forms;
+  const addForms = (forms) => {
+    const formChoices = settings.choices.forms;
     for (const [name, content] of Object.entries(forms)) {
       const id = name.replace(/\.form$/, "");
-      if (known.some(({ value }) => value === id)) continue;
-      known.push({ value: id, label: id });
-      brought[name] = content;
+      if (formChoices.some(({ value }) => value === id)) continue;
+      formChoices.push({ value: id, label: id });
+      pendingForms[name] = content;
     }
   };
   const changeForms = (added, removed) => {
-    const known = settings.choices.forms;
-    for (const name of Object.keys(added)) dropped.delete(name);
+    const formChoices = settings.choices.forms;
+    for (const name of Object.keys(added)) removedForms.delete(name);
     for (const name of Object.keys(removed)) {
-      delete brought[name];
-      dropped.add(name);
+      delete pendingForms[name];
+      removedForms.add(name);
     }
-    known.splice(0, Infinity, ...known.filter(({ value }) => !dropped.has(`${value}.form`)));
-    bring(added);
-    Object.assign(brought, added);
+    formChoices.splice(0, Infinity, ...formChoices.filter(({ value }) => !removedForms.has(`${value}.form`)));
+    addForms(added);
+    Object.assign(pendingForms, added);
   };
   // Nothing is saved or merged until `work` is done.
   const paused = (work) => {
-    const done = running.then(work);
-    running = done.catch(() => {});
+    const done = saveQueue.then(work);
+    saveQueue = done.catch(() => {});
     return done;
   };
-  const again = () => {
+  const saveAgain = () => {
     unsaved = true;
-    return queue();
+    return queueSave();
   };
-  return { bring, again, changeForms, paused, saved: queue };
+  return { bring: addForms, again: saveAgain, changeForms, paused, saved: queueSave };
 }

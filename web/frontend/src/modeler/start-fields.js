@@ -1,23 +1,23 @@
-// The fields of a process that starts by itself: nothing has happened from which days could count, so it has a day or a rhythm.
-import { NOTHING, inWords, withPresent } from "./pickers.js";
+// The panel fields of a timer start event: a single date or a recurring schedule.
+import { NOTHING, inWords, withCurrentValue } from "./pickers.js";
 import { readStart, writeStart } from "./start-times.js";
 
 const KINDS = { once: "Once, on a day", daily: "Every day", weekly: "Every week", monthly: "Every month", yearly: "Every year", other: "By an expression" };
 const DAY = 86_400_000;
-const THAILAND = 7 * 3_600_000;
-const numbers = (count, from = 0) => Array.from({ length: count }, (_each, place) => from + place);
-const TIMES = numbers(48).map((half) => `${String(half >> 1).padStart(2, "0")}:${half % 2 ? "30" : "00"}`).map((value) => ({ value, label: value }));
-const named = (part, moment) => new Intl.DateTimeFormat(document.documentElement.lang, { [part]: "long", timeZone: "UTC" }).format(moment);
-const daysOf = (month) => (month ? new Date(Date.UTC(2026, Number(month), 0)).getUTCDate() : 28); // those that always come
+const THAI_UTC_OFFSET_MS = 7 * 3_600_000;
+const range = (count, from = 0) => Array.from({ length: count }, (_each, index) => from + index);
+const TIMES = range(48).map((halfHour) => `${String(halfHour >> 1).padStart(2, "0")}:${halfHour % 2 ? "30" : "00"}`).map((value) => ({ value, label: value }));
+const datePartName = (part, moment) => new Intl.DateTimeFormat(document.documentElement.lang, { [part]: "long", timeZone: "UTC" }).format(moment);
+const daysOf = (month) => (month ? new Date(Date.UTC(2026, Number(month), 0)).getUTCDate() : 28); // days that exist in every year or month
 
 export const startOf = (timer) => readStart({ timeDate: timer.get("timeDate")?.get("body"), timeCycle: timer.get("timeCycle")?.get("body") });
 
-/** Describe the fields; `write(services, element, property, text)` gives the timer its time. */
+/** Describe the schedule fields. `write(services, element, property, text)` stores the timer's expression. */
 export function startFields(timer, kind, write, translate) {
-  const tomorrow = new Date(Date.now() + THAILAND + DAY).toISOString().slice(0, 10);
-  const now = () => ({ time: "08:30", date: tomorrow, weekday: "1", day: "1", month: "10", ...startOf(timer) });
+  const tomorrow = new Date(Date.now() + THAI_UTC_OFFSET_MS + DAY).toISOString().slice(0, 10);
+  const currentSchedule = () => ({ time: "08:30", date: tomorrow, weekday: "1", day: "1", month: "10", ...startOf(timer) });
   const change = (services, target, changed) => {
-    const start = { ...now(), ...changed };
+    const start = { ...currentSchedule(), ...changed };
     if (!("day" in changed) && Number(start.day) > daysOf(start.kind === "yearly" && start.month)) start.day = "L";
     write(services, target, ...(start.kind === "other" ? ["timeCycle", "R/P7D"] : writeStart(start)));
   };
@@ -25,18 +25,18 @@ export function startFields(timer, kind, write, translate) {
     id: `start-${part}`,
     label,
     kind: options ? "select" : "date",
-    get: () => now()[part],
+    get: () => currentSchedule()[part],
     set: (services, target, value) => value && change(services, target, { [part]: value }),
-    options: options && (() => withPresent(options, now()[part])),
+    options: options && (() => withCurrentValue(options, currentSchedule()[part])),
   });
-  const days = numbers(daysOf(kind === "yearly" && now().month), 1).map((day) => ({ value: String(day), label: String(day) }));
+  const days = range(daysOf(kind === "yearly" && currentSchedule().month), 1).map((day) => ({ value: String(day), label: String(day) }));
   const day = field("day", "Day", [...days, { value: "L", label: translate("The last day of the month") }]);
   const parts = {
     once: [field("date", "Day")],
     daily: [],
-    weekly: [field("weekday", "Day of the week", numbers(7, 1).map((one) => ({ value: String(one % 7), label: named("weekday", Date.UTC(2026, 5, one)) })))],
+    weekly: [field("weekday", "Day of the week", range(7, 1).map((number) => ({ value: String(number % 7), label: datePartName("weekday", Date.UTC(2026, 5, number)) })))],
     monthly: [day],
-    yearly: [field("month", "month", numbers(12, 1).map((one) => ({ value: String(one), label: named("month", Date.UTC(2026, one - 1, 1)) }))), day],
+    yearly: [field("month", "month", range(12, 1).map((number) => ({ value: String(number), label: datePartName("month", Date.UTC(2026, number - 1, 1)) }))), day],
   };
   const choice = {
     ...field("kind", "When", []),

@@ -1,12 +1,15 @@
-// When a process starts by itself as people choose it, and as diagrams write it: a moment of Thailand, or cron.
+// Converts between the panel's start schedule and a timer expression: a timestamp in Thai time, or cron.
 const MOMENT = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d):00\+07:00$/;
 const CRON = /^0 ([1-5]?\d) (1?\d|2[0-3]) (\*|L|[1-9]|[12]\d|3[01]) (\*|[1-9]|1[0-2]) (\*|[0-6])$/;
 const BY_PARTS = { "": "daily", weekday: "weekly", day: "monthly", "day month": "yearly" };
 
-/** Read `{ kind, time }` with `date`, `weekday`, `day` or `month` as the kind has them. Null where it says more. */
+/**
+ * Parse a timer into `{ kind, time }` plus `date`, `weekday`, `day` or `month`. Return null for any other
+ * expression.
+ */
 export function readStart({ timeDate, timeCycle }) {
-  const [, date, at] = MOMENT.exec(timeDate?.trim() ?? "") ?? [];
-  if (date) return { kind: "once", date, time: at };
+  const [, date, startTime] = MOMENT.exec(timeDate?.trim() ?? "") ?? [];
+  if (date) return { kind: "once", date, time: startTime };
   const [, minute, hour, day, month, weekday] = CRON.exec(timeCycle?.trim() ?? "") ?? [];
   if (!minute) return null;
   const parts = Object.fromEntries(Object.entries({ day, month, weekday }).filter(([, value]) => value !== "*"));
@@ -14,7 +17,7 @@ export function readStart({ timeDate, timeCycle }) {
   return kind ? { kind, time: `${hour.padStart(2, "0")}:${minute.padStart(2, "0")}`, ...parts } : null;
 }
 
-/** Return the property of the timer that says it, and its text. */
+/** Return the timer's property name and expression for a schedule. */
 export function writeStart({ kind, time, date, weekday, day, month }) {
   if (kind === "once") return ["timeDate", `${date}T${time}:00+07:00`];
   const [hour, minute] = time.split(":").map(Number);

@@ -2,7 +2,7 @@
 import { is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { addTranslations } from "../viewer/names.js";
 import { startHistory } from "./history.js";
-import { sendDrawn } from "./saving.js";
+import { postDiagram } from "./saving.js";
 import { showShape } from "./view.js";
 import { flowsIn, flowsOut } from "./ways.js";
 
@@ -12,30 +12,30 @@ const isStep = (shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget;
 const leavesGap = (shape) => is(shape, "bpmn:Activity") && flowsIn(shape).length > 0 && flowsOut(shape).length === 1;
 const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
 
-export function startStepEdits({ modeler, place, settings, saving }) {
+export function startStepEdits({ modeler, place: container, settings, saving }) {
   const [dialog, result, error] = ["#step-dialog", "[data-step-result]", "#step-error"].map((name) => document.querySelector(name));
   const form = dialog.querySelector("form");
   const replace = startHistory(modeler, saving.changeForms);
-  let chosen;
+  let pendingEdit;
   let busy = false;
 
-  const tell = ({ html, message }) => {
+  const showMessage = ({ html, message }) => {
     Object.assign(result.querySelector("[data-step-message]"), html ? { innerHTML: html } : { textContent: message ?? "" });
     result.hidden = !(html || message);
   };
-  const answerOf = async (request) => {
-    const answer = await request.then((response) => response.json()).catch(() => ({}));
-    return "html" in answer ? answer : { ...answer, message: answer.message ?? dialog.dataset.failed };
+  const readReply = async (request) => {
+    const reply = await request.then((response) => response.json()).catch(() => ({}));
+    return "html" in reply ? reply : { ...reply, message: reply.message ?? dialog.dataset.failed };
   };
   // The canvas takes no input meanwhile, because the server's answer would overwrite it.
   const exclusively = (work) => async (fields) => {
     if (busy) return;
-    busy = place.inert = true;
+    busy = container.inert = true;
     try {
       await saving.saved();
       await work(fields);
     } finally {
-      busy = place.inert = false;
+      busy = container.inert = false;
       if (!dialog.open) modeler.get("canvas").focus();
     }
   };
@@ -52,18 +52,18 @@ export function startStepEdits({ modeler, place, settings, saving }) {
   };
 
   const open = exclusively(async (fields) => {
-    const answer = await answerOf(fetch(`${dialog.dataset.url}?${new URLSearchParams({ file: settings.file, ...fields })}`));
-    if (answer.message) return tell(answer);
-    chosen = fields;
-    form.querySelector("[data-step-fields]").innerHTML = answer.html;
+    const reply = await readReply(fetch(`${dialog.dataset.url}?${new URLSearchParams({ file: settings.file, ...fields })}`));
+    if (reply.message) return showMessage(reply);
+    pendingEdit = fields;
+    form.querySelector("[data-step-fields]").innerHTML = reply.html;
     error.hidden = true;
     showRelevant();
     return dialog.showModal();
   });
   const edit = exclusively(async (fields) => {
-    const answer = await saving.paused(async () => {
+    const reply = await saving.paused(async () => {
       const { xml } = await modeler.saveXML({ format: true });
-      const edited = await answerOf(sendDrawn(dialog.dataset.url, settings.file, { xml, revision: 0, ...fields }));
+      const edited = await readReply(postDiagram(dialog.dataset.url, settings.file, { xml, revision: 0, ...fields }));
       if (edited.message) return edited;
       addTranslations(edited.translations);
       Object.assign(settings.levels, edited.levels);
@@ -71,17 +71,17 @@ export function startStepEdits({ modeler, place, settings, saving }) {
       for (const list of ["roles", "forms"]) settings.choices[list].splice(0, Infinity, ...edited.choices[list]);
       return edited;
     });
-    if (answer.message) return dialog.open ? showError(answer) : tell(answer);
+    if (reply.message) return dialog.open ? showError(reply) : showMessage(reply);
     dialog.close();
-    showShape(modeler, answer.step);
+    showShape(modeler, reply.step);
     saving.saved();
-    return tell(answer);
+    return showMessage(reply);
   });
   const remove = (shape) => void edit({ act: "remove", step: shape.id });
 
-  function insertEntry(act, shape) {
-    const button = Object.assign(document.createElement("button"), { type: "button", className: "entry step-insert", textContent: `+ ${dialog.dataset[`${act}Label`]}` });
-    return { group: "insert", html: button.outerHTML, title: dialog.dataset[act], action: { click: () => void open({ act, step: shape.id }) } };
+  function insertEntry(action, shape) {
+    const button = Object.assign(document.createElement("button"), { type: "button", className: "entry step-insert", textContent: `+ ${dialog.dataset[`${action}Label`]}` });
+    return { group: "insert", html: button.outerHTML, title: dialog.dataset[action], action: { click: () => void open({ act: action, step: shape.id }) } };
   }
   modeler.get("contextPad").registerProvider(AFTER_OTHER_PROVIDERS, {
     getContextPadEntries: (shape) => (entries) => {
@@ -107,9 +107,9 @@ export function startStepEdits({ modeler, place, settings, saving }) {
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     event.stopPropagation();
-    edit({ ...Object.fromEntries(new FormData(form)), ...chosen });
+    edit({ ...Object.fromEntries(new FormData(form)), ...pendingEdit });
   });
-  place.querySelector("[data-canvas]").append(result);
-  result.querySelector("button").addEventListener("click", () => tell({}));
-  modeler.on("commandStack.changed", () => tell({}));
+  container.querySelector("[data-canvas]").append(result);
+  result.querySelector("button").addEventListener("click", () => showMessage({}));
+  modeler.on("commandStack.changed", () => showMessage({}));
 }

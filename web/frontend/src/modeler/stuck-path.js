@@ -2,20 +2,20 @@
 import { highlighter } from "../viewer/highlight.js";
 import { zoomTo } from "./view.js";
 
-const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
+const createElement = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
 export function stuckPaths(modeler) {
   const [highlight, translate] = [highlighter(modeler), modeler.get("translate")];
 
   function list(lines, start) {
-    const steps = element("ol", { start });
-    steps.append(...lines.map((textContent) => element("li", { textContent })));
+    const steps = createElement("ol", { start });
+    steps.append(...lines.map((textContent) => createElement("li", { textContent })));
     return steps;
   }
 
   function collapsed(textContent, ...content) {
-    const details = element("details");
-    details.append(element("summary", { textContent }), ...content);
+    const details = createElement("details");
+    details.append(createElement("summary", { textContent }), ...content);
     return details;
   }
 
@@ -31,11 +31,11 @@ export function stuckPaths(modeler) {
       highlight({ ...problems.find((problem) => problem.path && problem.file === file)?.path.highlight, zoom: false });
     },
     /** Return the list of a path's steps. Opening it zooms to the path if that is in the open file. */
-    steps(path, isHere) {
+    steps(path, isInThisFile) {
       const earlier = path.earlier.length ? [collapsed(`${translate("Earlier steps")} (${path.earlier.length})`, list(path.earlier, 1))] : [];
       const details = collapsed(translate("Path that gets stuck"), ...earlier, list(path.lines, path.earlier.length + 1));
       details.dataset.stuckPath = "";
-      details.addEventListener("toggle", () => details.open && isHere && show(path));
+      details.addEventListener("toggle", () => details.open && isInThisFile && show(path));
       return details;
     },
   };

@@ -1,12 +1,12 @@
-// diagram-js takes keys of other scripts by their place, but only those that type a letter. On a Thai keyboard some type a
-// vowel or a tone sign (Ctrl+Y is one): those are told to it as the letter that is printed beside it.
+// diagram-js maps non-Latin keys by position only if they type a letter. Some Thai keys type a vowel or
+// tone mark (as in Ctrl+Y), so this module fires the event again with the key's Latin letter.
 function ThaiKeys(eventBus) {
   eventBus.on("keyboard.keydown", 2000, ({ keyEvent }) => {
     const [, letter] = /^Key([A-Z])$/.exec(keyEvent.code) ?? [];
     if (!letter || !/^\p{Mark}$/u.test(keyEvent.key)) return undefined;
     const { code, ctrlKey, metaKey, shiftKey, altKey } = keyEvent;
-    const printed = new KeyboardEvent("keydown", { key: letter.toLowerCase(), code, ctrlKey, metaKey, shiftKey, altKey });
-    return eventBus.fire("keyboard.keydown", { keyEvent: printed });
+    const latinKeyEvent = new KeyboardEvent("keydown", { key: letter.toLowerCase(), code, ctrlKey, metaKey, shiftKey, altKey });
+    return eventBus.fire("keyboard.keydown", { keyEvent: latinKeyEvent });
   });
 }
 ThaiKeys.$inject = ["eventBus"];

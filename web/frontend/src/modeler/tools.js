@@ -1,14 +1,14 @@
-// The buttons above the diagram: undo, zoom, the whole window, finding, and taking the drawing along as a file.
+// The editor's toolbar: undo, zoom, full window, search, export and print.
 import { findSteps } from "./finding.js";
 import { isBusy, resized, showShape, showWhole } from "./view.js";
 
-export function startTools(modeler, place, file) {
+export function startTools(modeler, container, file) {
   const stack = modeler.get("commandStack");
   const stem = file.replace(/\.[^.]+$/, "");
-  const whole = place.querySelector('[data-editor-act="window"]');
-  new ResizeObserver(() => resized(modeler)).observe(modeler.get("canvas").getContainer()); // it remembers its size
-  const acts = {
-    window: () => takeWindow(place, whole),
+  const fullWindowButton = container.querySelector('[data-editor-act="window"]');
+  new ResizeObserver(() => resized(modeler)).observe(modeler.get("canvas").getContainer()); // the canvas caches its size
+  const actions = {
+    window: () => toggleFullWindow(container, fullWindowButton),
     find: findSteps(modeler),
     lane: () => modeler.get("laneDrawing").add(),
     undo: () => stack.undo(),
@@ -16,41 +16,41 @@ export function startTools(modeler, place, file) {
     fit: () => showWhole(modeler),
     in: () => modeler.get("zoomScroll").stepZoom(1),
     out: () => modeler.get("zoomScroll").stepZoom(-1),
-    bpmn: async () => keep((await modeler.saveXML({ format: true })).xml, "application/xml", file),
-    svg: async () => keep(await drawing(modeler), "image/svg+xml", `${stem}.svg`),
-    png: async () => (await pictureOf(modeler)).toBlob((blob) => keep(blob, "image/png", `${stem}.png`), "image/png"),
-    print: async () => printPicture(await pictureOf(modeler)),
+    bpmn: async () => download((await modeler.saveXML({ format: true })).xml, "application/xml", file),
+    svg: async () => download(await svgWithFonts(modeler), "image/svg+xml", `${stem}.svg`),
+    png: async () => (await renderToCanvas(modeler)).toBlob((blob) => download(blob, "image/png", `${stem}.png`), "image/png"),
+    print: async () => printPicture(await renderToCanvas(modeler)),
   };
-  for (const button of place.querySelectorAll("[data-editor-act]")) {
+  for (const button of container.querySelectorAll("[data-editor-act]")) {
     button.addEventListener("click", () => {
       button.closest("details")?.removeAttribute("open");
-      acts[button.dataset.editorAct]();
+      actions[button.dataset.editorAct]();
     });
   }
-  const isInMiddle = () => isBusy(modeler) || modeler.get("searchPad").isOpen() || document.querySelector("dialog[open], .menu[open], .bio-properties-panel-popup");
-  document.addEventListener("keydown", ({ key }) => key === "Escape" && place.hasAttribute("data-whole") && !isInMiddle() && acts.window(), true);
-  place.querySelector("[data-step-list]").addEventListener("click", (event) => {
+  const isInteracting = () => isBusy(modeler) || modeler.get("searchPad").isOpen() || document.querySelector("dialog[open], .menu[open], .bio-properties-panel-popup");
+  document.addEventListener("keydown", ({ key }) => key === "Escape" && container.hasAttribute("data-whole") && !isInteracting() && actions.window(), true);
+  container.querySelector("[data-step-list]").addEventListener("click", (event) => {
     const line = event.target.closest("#step-list > li");
     if (!line || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     event.stopPropagation();
     showShape(modeler, line.id.slice("step-".length));
   });
-  const mark = () => {
+  const markSelectedSteps = () => {
     const selected = modeler.get("selection").get().map(({ id }) => `step-${id}`);
-    for (const line of place.querySelectorAll("#step-list > li")) line.ariaCurrent = selected.includes(line.id) ? "true" : null;
+    for (const line of container.querySelectorAll("#step-list > li")) line.ariaCurrent = selected.includes(line.id) ? "true" : null;
   };
-  modeler.on("selection.changed", mark);
-  place.addEventListener("htmx:afterSettle", mark);
+  modeler.on("selection.changed", markSelectedSteps);
+  container.addEventListener("htmx:afterSettle", markSelectedSteps);
   const refresh = () => {
-    place.querySelector('[data-editor-act="undo"]').disabled = !stack.canUndo();
-    place.querySelector('[data-editor-act="redo"]').disabled = !stack.canRedo();
+    container.querySelector('[data-editor-act="undo"]').disabled = !stack.canUndo();
+    container.querySelector('[data-editor-act="redo"]').disabled = !stack.canRedo();
   };
   modeler.on("commandStack.changed", refresh);
   refresh();
 }
 
-function keep(content, type, name) {
+function download(content, type, name) {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
   link.download = name;
@@ -58,21 +58,22 @@ function keep(content, type, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-// The drawing with the letters that it is written in: outside of this page nobody has them.
-async function drawing(modeler) {
+// Returns the diagram as SVG with the font embedded, since other computers may not have it.
+async function svgWithFonts(modeler) {
   const { svg } = await modeler.saveSVG();
   const faces = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]).filter((rule) => rule instanceof CSSFontFaceRule && /Sarabun/.test(rule.style.fontFamily) && ["400", "normal"].includes(rule.style.fontWeight));
   const rules = await Promise.all(faces.map(async ({ style, parentStyleSheet }) => {
-    const [, address] = /url\("?([^")]+)"?\)/.exec(style.src);
-    const bytes = await (await fetch(new URL(address, parentStyleSheet.href))).arrayBuffer();
+    const [, fontUrl] = /url\("?([^")]+)"?\)/.exec(style.src);
+    const bytes = await (await fetch(new URL(fontUrl, parentStyleSheet.href))).arrayBuffer();
     const text = btoa(Array.from(new Uint8Array(bytes), (byte) => String.fromCharCode(byte)).join(""));
     return `@font-face{font-family:Sarabun;unicode-range:${style.unicodeRange || "U+0-10FFFF"};src:url(data:font/woff2;base64,${text})}`;
   }));
   return svg.replace(/(<svg[^>]*>)/, `$1<style>${rules.join("")}</style>`);
 }
 
-// A picture is ready before the letters that it carries are: so it brings the shapes, and this page writes on them.
-async function pictureOf(modeler) {
+// An SVG image loads before its embedded fonts do, so the shapes come from the SVG and the text is drawn
+// separately.
+async function renderToCanvas(modeler) {
   const { svg } = await modeler.saveSVG();
   const shapes = new Image();
   shapes.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg.replace(/<text\b.*?<\/text>/gs, ""))}`;
@@ -102,13 +103,13 @@ function printPicture(picture) {
   window.print();
 }
 
-// The editor lies over the whole page; what it covers is out of reach of the keyboard, too.
-function takeWindow(place, button) {
-  const whole = place.toggleAttribute("data-whole");
-  button.ariaPressed = String(whole);
-  for (let part = place; part !== document.body; part = part.parentElement) {
+// Toggles full-window mode, and makes the covered content inert so that the keyboard cannot reach it.
+function toggleFullWindow(container, button) {
+  const isFullWindow = container.toggleAttribute("data-whole");
+  button.ariaPressed = String(isFullWindow);
+  for (let part = container; part !== document.body; part = part.parentElement) {
     for (const other of part.parentElement.children) {
-      if (other !== part && !other.matches("dialog, .bio-properties-panel-popup")) other.inert = whole;
+      if (other !== part && !other.matches("dialog, .bio-properties-panel-popup")) other.inert = isFullWindow;
     }
   }
 }

@@ -1,32 +1,32 @@
-// Undo and redo say what they did, in the sentences in which the server tells every change.
-import { sendDrawn } from "./saving.js";
+// After undo or redo, shows the server's description of what changed.
+import { postDiagram } from "./saving.js";
 
-const PAUSE = 250;
+const DEBOUNCE_MS = 250;
 
-export function tellUndone(modeler, line, file) {
+export function startUndoMessages(modeler, status, file) {
   const stack = modeler.get("commandStack");
-  const drawn = async () => (await modeler.saveXML()).xml; // written at once, and only answered later
+  const currentXml = async () => (await modeler.saveXML()).xml; // serialises immediately, though it resolves later
   let timer;
-  let turn = 0;
-  for (const [act, can] of [["undo", "canUndo"], ["redo", "canRedo"]]) {
-    const done = stack[act].bind(stack);
-    stack[act] = async () => {
+  let changeCount = 0;
+  for (const [action, can] of [["undo", "canUndo"], ["redo", "canRedo"]]) {
+    const runOriginal = stack[action].bind(stack);
+    stack[action] = async () => {
       if (!stack[can]()) return;
-      const first = drawn();
-      const replaced = done();
+      const previousXml = currentXml();
+      const replaced = runOriginal();
       if (replaced) await replaced;
-      const [own, sides] = [turn, act === "undo" ? [drawn(), first] : [first, drawn()]];
+      const [countAtRequest, versions] = [changeCount, action === "undo" ? [currentXml(), previousXml] : [previousXml, currentXml()]];
       timer = setTimeout(async () => {
-        const [before, xml] = await Promise.all(sides);
-        const asked = sendDrawn(line.dataset.undone, file, { xml, before, revision: 0 });
-        const { told } = await asked.then((answer) => answer.json()).catch(() => ({}));
-        if (own === turn) line.textContent = line.dataset[act].replace("{}", () => told ?? line.dataset.unknown);
-      }, PAUSE);
+        const [before, xml] = await Promise.all(versions);
+        const request = postDiagram(status.dataset.undone, file, { xml, before, revision: 0 });
+        const { told: description } = await request.then((response) => response.json()).catch(() => ({}));
+        if (countAtRequest === changeCount) status.textContent = status.dataset[action].replace("{}", () => description ?? status.dataset.unknown);
+      }, DEBOUNCE_MS);
     };
   }
   modeler.on("commandStack.changed", () => {
-    turn += 1;
+    changeCount += 1;
     clearTimeout(timer);
-    line.textContent = "";
+    status.textContent = "";
   });
 }

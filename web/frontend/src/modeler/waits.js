@@ -1,14 +1,17 @@
-// What a timer waits for as people choose it, and as diagrams write it; the pages of the server do the same (written.py).
+// Converts between timer expressions and the waiting time edited in the panel. Mirrors written.py.
 const DAYS = /^P([0-9]+)D$/;
 const period = (days) => `=add working days(today() + duration("P${days}D"), 1, unit) + duration("P1D")`;
-const [BEFORE, AFTER] = period("|").split("|");
+const [PREFIX, SUFFIX] = period("|").split("|");
 
-/** Read `{ days, whole }`; `whole` is a statutory period, which does not end on a day off. Null where it says more. */
+/**
+ * Parse a timer into `{ days, whole }`, or null if it is too complex. `whole` marks a statutory period,
+ * which does not end on a holiday.
+ */
 export function readWait(text) {
-  const plain = (text ?? "").trim();
-  const inner = plain.startsWith(BEFORE) && plain.endsWith(AFTER) ? plain.slice(BEFORE.length, plain.length - AFTER.length) : "";
-  if (/^[0-9]+$/.test(inner)) return { days: Number(inner) + 1, whole: true };
-  const [, days] = DAYS.exec(plain) ?? [];
+  const expression = (text ?? "").trim();
+  const dayCount = expression.startsWith(PREFIX) && expression.endsWith(SUFFIX) ? expression.slice(PREFIX.length, expression.length - SUFFIX.length) : "";
+  if (/^[0-9]+$/.test(dayCount)) return { days: Number(dayCount) + 1, whole: true };
+  const [, days] = DAYS.exec(expression) ?? [];
   return days ? { days: Number(days), whole: false } : null;
 }
 

@@ -1,21 +1,24 @@
-// The ways between steps: which lead to one and on from it, and whether one sends a matter back (as condition_form.py tells).
+// Graph helpers for sequence flows. Loop detection mirrors condition_form.py.
 import { is } from "bpmn-js/lib/util/ModelUtil";
 
-const isFlow = (line) => is(line, "bpmn:SequenceFlow");
+const isFlow = (connection) => is(connection, "bpmn:SequenceFlow");
 export const flowsOut = (shape) => (shape.outgoing ?? []).filter(isFlow);
 export const flowsIn = (shape) => (shape.incoming ?? []).filter(isFlow);
 
-/** Return a shape and all that `next` leads to from it, the nearest first. */
+/** Return a shape and every shape reachable from it through `next`, breadth first. */
 export function reach(shape, next) {
-  const found = new Set([shape]);
-  for (const one of found) for (const other of next(one)) found.add(other);
-  return found;
+  const visited = new Set([shape]);
+  for (const node of visited) for (const neighbour of next(node)) visited.add(neighbour);
+  return visited;
 }
 
-/** Tell whether a way comes to its own beginning again: by a step that was done before, or by steps that lead nowhere else. */
+/**
+ * Return whether a flow loops back to its source, through an earlier step or through steps that have no
+ * other exit.
+ */
 export function leadsBack({ source, target }) {
-  const upToIt = (first) => reach(first, (one) => (one === source ? [] : flowsOut(one).map((flow) => flow.target)));
-  const ahead = upToIt(target);
-  const wasDone = source.parent.children.some((one) => is(one, "bpmn:StartEvent") && upToIt(one).has(target));
-  return ahead.has(source) && (wasDone || [...ahead].every((one) => flowsOut(one).length));
+  const reachableBeforeSource = (first) => reach(first, (node) => (node === source ? [] : flowsOut(node).map((flow) => flow.target)));
+  const ahead = reachableBeforeSource(target);
+  const targetPrecedesSource = source.parent.children.some((node) => is(node, "bpmn:StartEvent") && reachableBeforeSource(node).has(target));
+  return ahead.has(source) && (targetPrecedesSource || [...ahead].every((node) => flowsOut(node).length));
 }

@@ -1,39 +1,40 @@
-// The fields of who does a task: a role and its unit, or a result of an earlier step with a role for each of its answers.
+// The panel fields for a task's assignee: a role and its unit, or one role for each possible result of an
+// earlier step.
 import { extensionOf, writeExtension } from "./extensions.js";
-import { NOTHING, withPresent } from "./pickers.js";
+import { NOTHING, withCurrentValue } from "./pickers.js";
 import { forBothLevels, OFFICE, readByResult, readWho, writeByResult, writeWho } from "./who.js";
 
-const RESULT = "result:";
+const RESULT_PREFIX = "result:";
 
-export const whoText = (element) => extensionOf(element, "zeebe:AssignmentDefinition")?.get("candidateGroups") ?? "";
+export const assigneeExpression = (element) => extensionOf(element, "zeebe:AssignmentDefinition")?.get("candidateGroups") ?? "";
 export const writeGroups = (services, element, groups) => writeExtension(services, element, "zeebe:AssignmentDefinition", { candidateGroups: groups || undefined });
 
-/** Describe the fields; `values` are those that earlier steps have given. */
-export function whoFields(element, translate, { choices, levels, offices, shared }, values) {
+/** Describe the assignee fields. `values` are the variables set by earlier steps. */
+export function assigneeFields(element, translate, { choices, levels, offices, shared }, values) {
   const results = values.filter((value) => answersOf(value, translate).length);
-  const only = (units) => (units?.length === 1 ? units[0].value : "");
-  const whoOf = (role) => (levels[role] ? writeWho({ role, unit: only(choices[`unit-${levels[role]}`]) }) : role);
-  const read = (text) => (levels[readWho(text)?.role] ? readWho(text) : null);
+  const soleUnit = (units) => (units?.length === 1 ? units[0].value : "");
+  const expressionForRole = (role) => (levels[role] ? writeWho({ role, unit: soleUnit(choices[`unit-${levels[role]}`]) }) : role);
+  const parseAssignee = (text) => (levels[readWho(text)?.role] ? readWho(text) : null);
 
-  // A role and, where there are several, its unit; `get` and `set` have them as diagrams write them.
+  // Describes a role field, and a unit field if there is a choice. `get` and `set` work with expressions.
   function roleFields(id, label, get, set) {
     const role = { id: `role${id}`, label: "Role", kind: "select", ...(label && { said: label }) };
-    role.get = (target) => read(get(target))?.role ?? get(target);
-    role.set = (services, target, chosen) => set(services, target, whoOf(chosen));
-    role.options = (target) => [NOTHING, ...withPresent(choices.roles, role.get(target))];
-    const who = read(get(element));
-    const units = choices[`unit-${levels[who?.role]}`] ?? [];
+    role.get = (target) => parseAssignee(get(target))?.role ?? get(target);
+    role.set = (services, target, chosen) => set(services, target, expressionForRole(chosen));
+    role.options = (target) => [NOTHING, ...withCurrentValue(choices.roles, role.get(target))];
+    const assignee = parseAssignee(get(element));
+    const units = choices[`unit-${levels[assignee?.role]}`] ?? [];
     const unit = {
       id: `unit${id}`,
       label: "In which unit",
       kind: "select",
-      get: (target) => read(get(target))?.unit ?? "",
-      set: (services, target, chosen) => set(services, target, writeWho({ role: read(get(target)).role, unit: chosen })),
-      options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withPresent(units, who.unit)],
+      get: (target) => parseAssignee(get(target))?.unit ?? "",
+      set: (services, target, chosen) => set(services, target, writeWho({ role: parseAssignee(get(target)).role, unit: chosen })),
+      options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withCurrentValue(units, assignee.unit)],
     };
-    if (only(units) !== OFFICE) return units.length > 1 ? [role, unit] : [role];
-    // Within provinces there are too many to list: the one that is named stands there, another is searched for.
-    const named = () => choices.offices.filter(({ value }) => value === who.unit);
+    if (soleUnit(units) !== OFFICE) return units.length > 1 ? [role, unit] : [role];
+    // There are too many provincial offices to list, so show the current one and a search field.
+    const named = () => choices.offices.filter(({ value }) => value === assignee.unit);
     const office = {
       id: `office${id}`,
       label: "Find an office by its name",
@@ -43,58 +44,59 @@ export function whoFields(element, translate, { choices, levels, offices, shared
       ].join(" "),
       kind: "office",
       url: offices.url,
-      among: offices.among[levels[who.role]],
+      among: offices.among[levels[assignee.role]],
       get: () => "",
       set: (services, target, { code, label: name }) => {
         choices.offices = [...choices.offices.filter(({ value }) => value !== code), { value: code, label: name }];
         unit.set(services, target, code);
       },
     };
-    return [role, { ...unit, options: () => [...(who.unit ? [] : [NOTHING]), ...withPresent([...units, ...named()], who.unit)] }, office];
+    return [role, { ...unit, options: () => [...(assignee.unit ? [] : [NOTHING]), ...withCurrentValue([...units, ...named()], assignee.unit)] }, office];
   }
 
-  // An answer that names a role is for that one, no answer for who did it before; all others are asked for.
-  function proposed(value, before) {
-    const named = answersOf(value, translate).map(([answer, words]) => [answer, whoOf(choices.roles.find(({ label }) => label === words.trim())?.value ?? "")]);
-    const otherwise = read(before) ? writeWho(read(before)) : (named.find(([, who]) => who)?.[1] ?? "");
+  // Maps each answer that names a role to that role, and leaves the rest empty. The previous assignee is
+  // the fallback.
+  function proposeMapping(value, before) {
+    const named = answersOf(value, translate).map(([answer, answerLabel]) => [answer, expressionForRole(choices.roles.find(({ label }) => label === answerLabel.trim())?.value ?? "")]);
+    const otherwise = parseAssignee(before) ? writeWho(parseAssignee(before)) : (named.find(([, assignee]) => assignee)?.[1] ?? "");
     return writeByResult({ value: value.value, cases: named, otherwise });
   }
 
   function caseFields(chosen) {
-    const value = results.find((one) => one.value === chosen.value);
+    const value = results.find((result) => result.value === chosen.value);
     const answers = new Map([...[...chosen.cases.keys()].map((answer) => [answer, answer.replace(/^"|"$/g, "")]), ...(value ? answersOf(value, translate) : [])]);
-    const now = (target) => readByResult(whoText(target)) ?? chosen;
-    const write = (change) => (services, target, who) => writeGroups(services, target, writeByResult({ ...now(target), ...change(now(target), who) }));
-    const cases = [...answers].flatMap(([answer, words], number) =>
+    const currentMapping = (target) => readByResult(assigneeExpression(target)) ?? chosen;
+    const write = (change) => (services, target, assignee) => writeGroups(services, target, writeByResult({ ...currentMapping(target), ...change(currentMapping(target), assignee) }));
+    const cases = [...answers].flatMap(([answer, answerLabel], number) =>
       roleFields(
         `-${number + 1}`,
-        translate("If it is “{answer}”", { answer: words }),
-        (target) => now(target).cases.get(answer) ?? now(target).otherwise,
-        write((before, who) => ({ cases: new Map(before.cases).set(answer, who) })),
+        translate("If it is “{answer}”", { answer: answerLabel }),
+        (target) => currentMapping(target).cases.get(answer) ?? currentMapping(target).otherwise,
+        write((before, assignee) => ({ cases: new Map(before.cases).set(answer, assignee) })),
       ),
     );
-    return [...cases, ...roleFields("-else", translate("For any other answer, or none"), (target) => now(target).otherwise, write((_before, otherwise) => ({ otherwise })))];
+    return [...cases, ...roleFields("-else", translate("For any other answer, or none"), (target) => currentMapping(target).otherwise, write((_before, otherwise) => ({ otherwise })))];
   }
 
-  const chosen = readByResult(whoText(element));
-  const writeRole = (services, target, who) => writeGroups(services, target, shared ? forBothLevels(who, levels) : who);
-  const [role, ...unit] = roleFields("", "", whoText, writeRole);
-  const offered = results.map(({ value, label }) => ({ value: RESULT + value, label }));
-  if (chosen && !results.some(({ value }) => value === chosen.value)) offered.push({ value: RESULT + chosen.value, label: chosen.value });
-  const first = {
+  const chosen = readByResult(assigneeExpression(element));
+  const writeRole = (services, target, assignee) => writeGroups(services, target, shared ? forBothLevels(assignee, levels) : assignee);
+  const [role, ...unit] = roleFields("", "", assigneeExpression, writeRole);
+  const offered = results.map(({ value, label }) => ({ value: RESULT_PREFIX + value, label }));
+  if (chosen && !results.some(({ value }) => value === chosen.value)) offered.push({ value: RESULT_PREFIX + chosen.value, label: chosen.value });
+  const assigneeField = {
     ...role,
-    get: (target) => (readByResult(whoText(target)) ? RESULT + readByResult(whoText(target)).value : role.get(target)),
+    get: (target) => (readByResult(assigneeExpression(target)) ? RESULT_PREFIX + readByResult(assigneeExpression(target)).value : role.get(target)),
     set: (services, target, picked) => {
-      const value = results.find((one) => RESULT + one.value === picked);
-      if (value) writeGroups(services, target, proposed(value, readByResult(whoText(target))?.otherwise ?? whoText(target)));
-      else if (!picked.startsWith(RESULT)) role.set(services, target, picked);
+      const value = results.find((result) => RESULT_PREFIX + result.value === picked);
+      if (value) writeGroups(services, target, proposeMapping(value, readByResult(assigneeExpression(target))?.otherwise ?? assigneeExpression(target)));
+      else if (!picked.startsWith(RESULT_PREFIX)) role.set(services, target, picked);
     },
     options: (target) => [...(chosen ? [NOTHING, ...choices.roles] : role.options(target)), ...(offered.length ? [{ label: translate("From a result"), children: offered }] : [])],
   };
-  return [first, ...(chosen ? caseFields(chosen) : unit)];
+  return [assigneeField, ...(chosen ? caseFields(chosen) : unit)];
 }
 
-// The answers that a value can have, each as expressions write it and in words.
+// Returns a variable's possible answers as pairs of expression literal and label.
 function answersOf({ kind, choices }, translate) {
   if (kind === "yes-no") return [["true", translate("yes")], ["false", translate("no")]];
   return kind === "choice" ? choices.map(({ value, label }) => [JSON.stringify(value), label]) : [];

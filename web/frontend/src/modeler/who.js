@@ -1,17 +1,20 @@
-// Who does a task as people choose it, a role and its unit, and as diagrams write it; the server does the same (written.py).
-const OWN = /^="([A-Za-z0-9_]+)@" \+ (?:unit|(starting_office))$/;
-/** In the place of a unit: the office for which a matter is started. */
+// Converts between assignee expressions and the role and unit edited in the panel. Mirrors written.py.
+const OWN_UNIT = /^="([A-Za-z0-9_]+)@" \+ (?:unit|(starting_office))$/;
+/** A placeholder unit that means the office for which the case was started. */
 export const OFFICE = "starting_office";
-const NAMED = /^(?:="([A-Za-z0-9_]+)@([A-Za-z0-9_-]+)"|([A-Za-z0-9_]+)@([A-Za-z0-9_-]+))$/;
+const NAMED_UNIT = /^(?:="([A-Za-z0-9_]+)@([A-Za-z0-9_-]+)"|([A-Za-z0-9_]+)@([A-Za-z0-9_-]+))$/;
 const AT_LEVEL = /^=if level = "(?:province|cluster)" then "(\w+)@" \+ unit else secretariat$/;
 
-/** Read `{ role, unit }`; the unit is empty for the plan's own one. Null where it says another thing. */
+/**
+ * Parse an assignee into `{ role, unit }`, or null for any other expression. An empty unit means the
+ * plan's own.
+ */
 export function readWho(text) {
-  const plain = (text ?? "").trim();
-  const own = OWN.exec(plain) ?? AT_LEVEL.exec(plain);
-  if (own) return { role: own[1], unit: own[2] ?? "" };
-  const named = NAMED.exec(plain);
-  return named ? { role: named[1] ?? named[3], unit: named[2] ?? named[4] } : null;
+  const expression = (text ?? "").trim();
+  const ownUnitMatch = OWN_UNIT.exec(expression) ?? AT_LEVEL.exec(expression);
+  if (ownUnitMatch) return { role: ownUnitMatch[1], unit: ownUnitMatch[2] ?? "" };
+  const namedUnitMatch = NAMED_UNIT.exec(expression);
+  return namedUnitMatch ? { role: namedUnitMatch[1] ?? namedUnitMatch[3], unit: namedUnitMatch[2] ?? namedUnitMatch[4] } : null;
 }
 
 export function writeWho({ role, unit }) {
@@ -21,27 +24,30 @@ export function writeWho({ role, unit }) {
 
 /** Rewrite a role of the case's own unit for a process that provinces and clusters share, as `for_both_levels` does. */
 export function forBothLevels(text, levels) {
-  const who = readWho(text);
-  const level = who && !who.unit ? levels[who.role] : "";
-  return ["province", "cluster"].includes(level) ? `=if level = "${level}" then "${who.role}@" + unit else secretariat` : text;
+  const assignee = readWho(text);
+  const level = assignee && !assignee.unit ? levels[assignee.role] : "";
+  return ["province", "cluster"].includes(level) ? `=if level = "${level}" then "${assignee.role}@" + unit else secretariat` : text;
 }
 
-const WHO = String.raw`null|"\w+@" \+ (?:unit|starting_office)|"\w+@[\w-]+"`;
-const CASE = new RegExp(String.raw`^if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then (${WHO}) else `);
-const said = (who) => (who === "null" ? "" : `=${who}`);
+const ASSIGNEE = String.raw`null|"\w+@" \+ (?:unit|starting_office)|"\w+@[\w-]+"`;
+const CASE = new RegExp(String.raw`^if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then (${ASSIGNEE}) else `);
+const toExpression = (assignee) => (assignee === "null" ? "" : `=${assignee}`);
 
-/** Read `{ value, cases, otherwise }`: who does it by each answer to a value, as result_roles.py does. Null where it says another thing. */
+/**
+ * Parse an assignee that depends on a result into `{ value, cases, otherwise }`, or return null. Mirrors
+ * result_roles.py.
+ */
 export function readByResult(text) {
   let rest = (text ?? "").trim().replace(/^=/, "");
   const [values, cases] = [new Set(), new Map()];
-  for (let found = CASE.exec(rest); found; found = CASE.exec(rest)) {
-    values.add(found[1]);
-    if (!cases.has(found[2])) cases.set(found[2], said(found[3]));
-    rest = rest.slice(found[0].length);
+  for (let match = CASE.exec(rest); match; match = CASE.exec(rest)) {
+    values.add(match[1]);
+    if (!cases.has(match[2])) cases.set(match[2], toExpression(match[3]));
+    rest = rest.slice(match[0].length);
   }
-  return values.size === 1 && new RegExp(`^(?:${WHO})$`).test(rest) ? { value: [...values][0], cases, otherwise: said(rest) } : null;
+  return values.size === 1 && new RegExp(`^(?:${ASSIGNEE})$`).test(rest) ? { value: [...values][0], cases, otherwise: toExpression(rest) } : null;
 }
 
 export function writeByResult({ value, cases, otherwise }) {
-  return `=${[...cases].map(([answer, who]) => `if ${value} = ${answer} then ${who.slice(1) || "null"} else `).join("")}${otherwise.slice(1) || "null"}`;
+  return `=${[...cases].map(([answer, assignee]) => `if ${value} = ${answer} then ${assignee.slice(1) || "null"} else `).join("")}${otherwise.slice(1) || "null"}`;
 }

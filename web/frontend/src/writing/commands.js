@@ -7,16 +7,16 @@ import { isItem, MAX_LEVEL, nodes } from "./schema.js";
 
 /** Return the selected text blocks in document order. A selection of cells has several ranges. */
 export function selectedBlocks({ doc, selection }) {
-  const found = [];
-  for (const { $from, $to } of selection.ranges) doc.nodesBetween($from.pos, $to.pos, (node, at) => !(node.isTextblock && found.push({ node, at })));
-  return found.sort((a, b) => a.at - b.at);
+  const blocks = [];
+  for (const { $from, $to } of selection.ranges) doc.nodesBetween($from.pos, $to.pos, (node, pos) => !(node.isTextblock && blocks.push({ node, at: pos })));
+  return blocks.sort((a, b) => a.at - b.at);
 }
 
 const changeBlocks = (applies, change) => (state, dispatch) => {
-  const blocks = selectedBlocks(state).filter(({ node, at }) => applies(node, at, state.doc));
+  const blocks = selectedBlocks(state).filter(({ node, at: pos }) => applies(node, pos, state.doc));
   if (dispatch && blocks.length > 0) {
     const { tr } = state;
-    for (const { node, at } of blocks) change(tr, node, at);
+    for (const { node, at: pos } of blocks) change(tr, node, pos);
     dispatch(tr);
   }
   return blocks.length > 0;
@@ -24,8 +24,8 @@ const changeBlocks = (applies, change) => (state, dispatch) => {
 
 // A list item takes the numbering of the previous item of its level, or else follows its parent: ๑. gives ๑.๑.
 function listStyle($at, type, level) {
-  const own = $at.nodeAfter;
-  let { number_format } = own.attrs;
+  const listItem = $at.nodeAfter;
+  let { number_format } = listItem.attrs;
   for (let index = $at.index() - 1; index >= 0 && isItem($at.parent.child(index)); index -= 1) {
     const { type: other, attrs } = $at.parent.child(index);
     if (other === type && attrs.level === level) return { number_format: attrs.number_format, pattern: attrs.pattern };
@@ -34,37 +34,37 @@ function listStyle($at, type, level) {
   return type === nodes.numbered ? { number_format, pattern: outlinePattern(level) } : {};
 }
 
-function convert(tr, { attrs: { id, align } }, at, type, level) {
-  tr.setNodeMarkup(at, type, { id, align, level, ...(isItem({ type }) && listStyle(tr.doc.resolve(at), type, level)) });
+function convert(tr, { attrs: { id, align } }, pos, type, level) {
+  tr.setNodeMarkup(pos, type, { id, align, level, ...(isItem({ type }) && listStyle(tr.doc.resolve(pos), type, level)) });
 }
 
 export const setStyle = (type, level = 0) =>
-  changeBlocks((_node, at, doc) => type !== nodes.heading || doc.resolve(at).depth === 0, (tr, node, at) => convert(tr, node, at, type, level));
+  changeBlocks((_node, pos, doc) => type !== nodes.heading || doc.resolve(pos).depth === 0, (tr, node, pos) => convert(tr, node, pos, type, level));
 
 export const toggleList = (type) => (state, dispatch) => {
   if (selectedBlocks(state).every(({ node }) => node.type === type)) return setStyle(nodes.paragraph)(state, dispatch);
-  return changeBlocks((node) => node.type !== type, (tr, node, at) => convert(tr, node, at, type, isItem(node) ? node.attrs.level : 0))(state, dispatch);
+  return changeBlocks((node) => node.type !== type, (tr, node, pos) => convert(tr, node, pos, type, isItem(node) ? node.attrs.level : 0))(state, dispatch);
 };
 
 export const indent = (step) =>
-  changeBlocks(isItem, (tr, node, at) => {
+  changeBlocks(isItem, (tr, node, pos) => {
     const level = node.attrs.level + step;
-    if (level <= MAX_LEVEL) convert(tr, node, at, level < 0 ? nodes.paragraph : node.type, Math.max(level, 0));
+    if (level <= MAX_LEVEL) convert(tr, node, pos, level < 0 ? nodes.paragraph : node.type, Math.max(level, 0));
   });
 
-export const align = (side) => changeBlocks(() => true, (tr, _node, at) => tr.setNodeAttribute(at, "align", side));
+export const align = (side) => changeBlocks(() => true, (tr, _node, pos) => tr.setNodeAttribute(pos, "align", side));
 
 /** Give the format to the whole level of the list, and the start to the first selected item. */
 export function setNumbering(view, { number_format, pattern, start, continues }) {
   if (selectedBlocks(view.state).some(({ node }) => node.type !== nodes.numbered)) toggleList(nodes.numbered)(view.state, view.dispatch);
-  const [{ tr, doc }, [{ node: first, at }]] = [view.state, selectedBlocks(view.state)];
-  const $at = doc.resolve(at);
+  const [{ tr, doc }, [{ node: first, at: pos }]] = [view.state, selectedBlocks(view.state)];
+  const $at = doc.resolve(pos);
   const { children } = $at.parent;
   for (let index = children.slice(0, $at.index()).findLastIndex((node) => !isItem(node)) + 1; children[index] && isItem(children[index]); index += 1) {
     const { type, attrs } = children[index];
     if (type === first.type && attrs.level === first.attrs.level) tr.setNodeMarkup($at.posAtIndex(index), type, { ...attrs, number_format, pattern });
   }
-  view.dispatch(tr.setNodeAttribute(at, "start", start).setNodeAttribute(at, "continues", continues));
+  view.dispatch(tr.setNodeAttribute(pos, "start", start).setNodeAttribute(pos, "continues", continues));
 }
 
 export const outdentAtStart = (state, dispatch) => state.selection.$cursor?.parentOffset === 0 && indent(-1)(state, dispatch);
@@ -114,25 +114,25 @@ export const fitsInCell = ({ type }) => nodes.cell.contentMatch.matchType(type) 
 /** Insert blocks at the cursor without replacing anything. What a cell cannot hold goes below the table. */
 export function insertBlocks(view, blocks) {
   const { tr, selection: { $to } } = view.state;
-  let at = $to.pos;
-  if ($to.depth > 1 && !blocks.every(fitsInCell)) at = $to.after(1);
-  else if ($to.parent.isTextblock && $to.parentOffset === 0) at = $to.before();
+  let pos = $to.pos;
+  if ($to.depth > 1 && !blocks.every(fitsInCell)) pos = $to.after(1);
+  else if ($to.parent.isTextblock && $to.parentOffset === 0) pos = $to.before();
   else if ($to.parent.isTextblock) {
-    if (at < $to.end()) tr.split(at);
-    at += 1;
+    if (pos < $to.end()) tr.split(pos);
+    pos += 1;
   }
-  if (at === tr.doc.content.size) tr.insert(at, nodes.paragraph.create());
-  tr.insert(at, blocks);
+  if (pos === tr.doc.content.size) tr.insert(pos, nodes.paragraph.create());
+  tr.insert(pos, blocks);
   // The cursor goes into a new table, and after anything else, so that the next key does not replace it.
-  const after = Selection.findFrom(tr.doc.resolve(at), 1, true);
-  const staysInCell = tr.doc.resolve(at).depth === 0 || after?.from < tr.doc.resolve(at).end();
-  view.dispatch(tr.setSelection(after && staysInCell ? after : NodeSelection.create(tr.doc, at)).scrollIntoView());
+  const after = Selection.findFrom(tr.doc.resolve(pos), 1, true);
+  const staysInCell = tr.doc.resolve(pos).depth === 0 || after?.from < tr.doc.resolve(pos).end();
+  view.dispatch(tr.setSelection(after && staysInCell ? after : NodeSelection.create(tr.doc, pos)).scrollIntoView());
 }
 
 export const isLandscapeAt = ($at) => $at.doc.children.slice(0, $at.index(0)).findLast(({ type }) => type === nodes.section_break)?.attrs.landscape ?? false;
 
 /** Put the selected blocks between two section breaks, on pages with the other orientation. */
-export function turnPages(state, dispatch) {
+export function toggleOrientation(state, dispatch) {
   const { $from, $to } = state.selection;
   const sectionBreak = (landscape) => nodes.section_break.create({ landscape });
   const [from, to] = [$from.before(1), $to.after(1)];

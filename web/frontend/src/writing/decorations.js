@@ -15,37 +15,37 @@ export function spotAt($at) {
 }
 
 export function eachSpot(doc, visit) {
-  doc.forEach((block, at) => {
+  doc.forEach((block, pos) => {
     const name = `blocks:${block.attrs.id}`;
-    visit(name, block, at);
+    visit(name, block, pos);
     if (block.type !== nodes.table) return;
     const columns = columnIds(block);
-    block.forEach((row, start, line) => row.forEach((cell, offset, index) => visit(`${name}/${row.attrs.id}/${columns[line][index]}`, cell, at + start + offset + 2)));
+    block.forEach((row, start, rowIndex) => row.forEach((cell, offset, index) => visit(`${name}/${row.attrs.id}/${columns[rowIndex][index]}`, cell, pos + start + offset + 2)));
   });
 }
 
 const isEmptyItem = (node) => node.type === nodes.numbered && !node.children.some(({ text, attrs }) => (text ?? attrs.text)?.trim());
 
 function draw(doc, { writers, quotes }) {
-  const found = [];
+  const nodeDecorations = [];
   function drawBlocks(parent, start) {
     const counter = new ListCounter();
     parent.forEach((node, offset) => {
-      const [at, label] = [start + offset, isEmptyItem(node) ? counter.peek(node.attrs) : counter.count(node.type.name, node.attrs)];
-      if (label) found.push(Decoration.node(at, at + node.nodeSize, { "data-label": label }));
+      const [pos, label] = [start + offset, isEmptyItem(node) ? counter.peek(node.attrs) : counter.count(node.type.name, node.attrs)];
+      if (label) nodeDecorations.push(Decoration.node(pos, pos + node.nodeSize, { "data-label": label }));
       for (const quote of node.isTextblock ? quotes : []) {
         const from = node.textBetween(0, node.content.size, "", "\n").indexOf(quote);
-        if (from >= 0) found.push(Decoration.inline(at + 1 + from, at + 1 + from + quote.length, { class: "is-quoted" }));
+        if (from >= 0) nodeDecorations.push(Decoration.inline(pos + 1 + from, pos + 1 + from + quote.length, { class: "is-quoted" }));
       }
     });
   }
   drawBlocks(doc, 0);
-  eachSpot(doc, (name, node, at) => {
-    const words = writers.filter(({ spot }) => spot === name).map((one) => one.words);
-    if (words.length > 0) found.push(Decoration.node(at, at + node.nodeSize, { class: "is-written-in", "data-writer": words.join(" · ") }));
-    if (node.type === nodes.cell) drawBlocks(node, at + 1);
+  eachSpot(doc, (name, node, pos) => {
+    const writerLabels = writers.filter(({ spot }) => spot === name).map((writer) => writer.words);
+    if (writerLabels.length > 0) nodeDecorations.push(Decoration.node(pos, pos + node.nodeSize, { class: "is-written-in", "data-writer": writerLabels.join(" · ") }));
+    if (node.type === nodes.cell) drawBlocks(node, pos + 1);
   });
-  return DecorationSet.create(doc, found);
+  return DecorationSet.create(doc, nodeDecorations);
 }
 
 const isTyping = ({ steps, docs, doc }) =>
@@ -61,9 +61,9 @@ export const decorations = new Plugin({
       const others = { writers: [], quotes: [] };
       return { others, set: draw(doc, others) };
     },
-    apply(tr, known) {
-      const others = tr.getMeta(decorations) ?? known.others;
-      return { others, set: others === known.others && isTyping(tr) ? known.set.map(tr.mapping, tr.doc) : draw(tr.doc, others) };
+    apply(tr, previous) {
+      const others = tr.getMeta(decorations) ?? previous.others;
+      return { others, set: others === previous.others && isTyping(tr) ? previous.set.map(tr.mapping, tr.doc) : draw(tr.doc, others) };
     },
   },
   props: { decorations: (state) => decorations.getState(state).set },

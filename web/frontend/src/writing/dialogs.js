@@ -12,7 +12,7 @@ function valueOf(input) {
 }
 
 /** Show the fields named in `values`, and call `apply` unless the user cancels. `problems` returns messages by field. */
-function ask({ dialog, view, words }, title, values, apply, problems = () => ({})) {
+function showDialog({ dialog, view, words }, title, values, apply, problems = () => ({})) {
   const inputs = [...dialog.querySelectorAll("[data-field]")].filter((input) => !(input.parentElement.hidden = !(input.dataset.field in values)));
   for (const input of inputs) {
     input[input.type === "checkbox" ? "checked" : "value"] = values[input.dataset.field] ?? "";
@@ -36,19 +36,19 @@ function ask({ dialog, view, words }, title, values, apply, problems = () => ({}
   dialog.showModal();
 }
 
-export const newTable = (editor) => ask(editor, "table", { rows: 4, columns: 3, caption: "", source: "" }, (entered) => insertBlocks(editor.view, [emptyTable(entered)]));
+export const newTable = (editor) => showDialog(editor, "table", { rows: 4, columns: 3, caption: "", source: "" }, (entered) => insertBlocks(editor.view, [emptyTable(entered)]));
 
 /** Open the dialog of the table, image, live block or footnote at a position. */
-export function editBlock(editor, at) {
+export function editBlock(editor, pos) {
   const { view } = editor;
-  const { type, attrs: { caption, source, image } } = view.state.doc.nodeAt(at);
-  if (type === nodes.live) return void editor.changeLive(at);
+  const { type, attrs: { caption, source, image } } = view.state.doc.nodeAt(pos);
+  if (type === nodes.live) return void editor.changeLive(pos);
   if (type === nodes.footnote) {
-    view.dispatch(view.state.tr.setSelection(NodeSelection.create(view.state.doc, at)));
+    view.dispatch(view.state.tr.setSelection(NodeSelection.create(view.state.doc, pos)));
     return editFootnote(editor);
   }
-  const position = editor.track(at);
-  ask(editor, image ? "image" : "caption", { caption, source, ...(image && { alt: image.alt, width: image.width ?? 100 }) }, ({ alt, width, ...texts }) => {
+  const position = editor.track(pos);
+  showDialog(editor, image ? "image" : "caption", { caption, source, ...(image && { alt: image.alt, width: image.width ?? 100 }) }, ({ alt, width, ...texts }) => {
     const { tr, doc } = view.state;
     const node = doc.nodeAt(position.at);
     if (node?.type !== type) return;
@@ -59,10 +59,10 @@ export function editBlock(editor, at) {
 
 export function editFootnote(editor) {
   const { view } = editor;
-  const old = view.state.selection.node?.attrs.text;
-  ask(editor, "footnote", { note: old }, ({ note }) => {
+  const oldNote = view.state.selection.node?.attrs.text;
+  showDialog(editor, "footnote", { note: oldNote }, ({ note }) => {
     const { tr, selection: { from, to } } = view.state;
-    view.dispatch(tr.replaceWith(old ? from : to, to, note ? nodes.footnote.create({ text: note }) : []));
+    view.dispatch(tr.replaceWith(oldNote ? from : to, to, note ? nodes.footnote.create({ text: note }) : []));
   });
 }
 
@@ -75,9 +75,9 @@ function fullAddress(typed) {
 function linkRange({ $from, from, to }) {
   const links = [];
   $from.parent.forEach((node, offset) => {
-    const [href, at, last] = [marks.link.isInSet(node.marks)?.attrs.href, $from.start() + offset, links.at(-1)];
-    if (last?.to === at && last.href === href) last.to += node.nodeSize;
-    else if (href) links.push({ href, from: at, to: at + node.nodeSize });
+    const [href, pos, last] = [marks.link.isInSet(node.marks)?.attrs.href, $from.start() + offset, links.at(-1)];
+    if (last?.to === pos && last.href === href) last.to += node.nodeSize;
+    else if (href) links.push({ href, from: pos, to: pos + node.nodeSize });
   });
   return links.find((link) => link.from <= from && to <= link.to) ?? { from, to };
 }
@@ -92,7 +92,7 @@ export function editLink(editor) {
     else tr.addMark(from, to, link);
     view.dispatch(tr);
   }
-  ask(editor, "link", { address: linkRange(view.state.selection).href }, apply, ({ address }) => ({ address: address && !isSafeLink(fullAddress(address)) && words.badLink }));
+  showDialog(editor, "link", { address: linkRange(view.state.selection).href }, apply, ({ address }) => ({ address: address && !isSafeLink(fullAddress(address)) && words.badLink }));
 }
 
 export function editNumbering(editor) {
@@ -103,5 +103,5 @@ export function editNumbering(editor) {
   const patterns = { stop: "", bracket: `%${level + 1})`, brackets: `(%${level + 1})`, outline: outlinePattern(level), current };
   const shape = Object.keys(patterns).find((key) => patterns[key] === current);
   editor.dialog.querySelector("[value=current]").hidden = shape !== "current";
-  ask(editor, "numbering", { number_format, shape, start, continues }, (entered) => setNumbering(editor.view, { ...entered, pattern: patterns[entered.shape] }));
+  showDialog(editor, "numbering", { number_format, shape, start, continues }, (entered) => setNumbering(editor.view, { ...entered, pattern: patterns[entered.shape] }));
 }

@@ -22,40 +22,40 @@ import { startTypedList } from "./typed-list.js";
 import { nodeViews } from "./views.js";
 
 const COLUMNS_BESIDE_FINDINGS = 5;
-const CLEAR_OF_BARS = { top: 170, bottom: 90, left: 10, right: 10 };
+const SCROLL_MARGINS = { top: 170, bottom: 90, left: 10, right: 10 };
 
 /** The form field `blocks`. */
 class Editor {
   tracked = { at: 0 };
 
-  constructor(place, onChange) {
-    Object.assign(this, { place, onChange, words: JSON.parse(place.dataset.words) });
-    this.dialog = document.body.appendChild(place.querySelector("[data-editor-dialog]")); // its fields are not part of the form
+  constructor(container, onChange) {
+    Object.assign(this, { place: container, onChange, words: JSON.parse(container.dataset.words) });
+    this.dialog = document.body.appendChild(container.querySelector("[data-editor-dialog]")); // its fields are not part of the form
     this.report = startReport(this);
     this.uploads = new Uploads(this);
     const tools = createTools(this);
-    const plugins = [pasting(this), decorations, history(), keymap(shortcuts(tools, place)), gapCursor(), tableEditing(), keymap(baseKeymap), uniqueIds];
+    const plugins = [pasting(this), decorations, history(), keymap(shortcuts(tools, container)), gapCursor(), tableEditing(), keymap(baseKeymap), uniqueIds];
     const edit = (at) => editBlock(this, at) ?? true;
-    this.view = new EditorView((element) => place.querySelector("textarea[data-plain]").after(element), {
-      state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins }),
+    this.view = new EditorView((element) => container.querySelector("textarea[data-plain]").after(element), {
+      state: EditorState.create({ doc: toDocument(container.dataset.editorOf), plugins }),
       attributes: ({ doc }) => ({
         id: "blocks", class: "editor-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label", "aria-describedby": "blocks-keys",
         ...(!doc.lastChild.isTextblock && { "data-end-hint": this.words.writeBelow }),
       }),
       nodeViews: nodeViews(this),
-      scrollMargin: CLEAR_OF_BARS,
-      scrollThreshold: CLEAR_OF_BARS,
+      scrollMargin: SCROLL_MARGINS,
+      scrollThreshold: SCROLL_MARGINS,
       handleTextInput: (...input) => typeBelowFigure(...input) || startTypedList(...input),
       handleClickOn: (_view, _pos, node, at) => node.type === nodes.footnote && edit(at),
       handleDoubleClickOn: (_view, _pos, node, at) => node.type === nodes.image && edit(at),
       handleDOMEvents: { keydown: (_view, event) => this.leavesByTab(event), mousedown: clickBelowEnd },
       dispatchTransaction: (tr) => this.apply(tr),
     });
-    const [tables, figures, footnotes] = JSON.parse(place.dataset.numbersBefore);
-    place.style.counterReset = `table ${tables} figure ${figures} footnote ${footnotes}`;
-    for (const part of place.querySelectorAll("[data-plain]")) part.remove();
-    place.querySelector("#blocks-keys").hidden = false;
-    place.querySelector("[data-image-file]").addEventListener("change", ({ target }) => {
+    const [tables, figures, footnotes] = JSON.parse(container.dataset.numbersBefore);
+    container.style.counterReset = `table ${tables} figure ${figures} footnote ${footnotes}`;
+    for (const part of container.querySelectorAll("[data-plain]")) part.remove();
+    container.querySelector("#blocks-keys").hidden = false;
+    container.querySelector("[data-image-file]").addEventListener("change", ({ target }) => {
       this.uploads.insert(target.files, { asksForCaption: target.files.length === 1 });
       target.value = "";
     });
@@ -70,9 +70,9 @@ class Editor {
   goToAnchor() {
     const { view } = this;
     if (!location.hash.startsWith("#at-")) return;
-    const wanted = `blocks:${location.hash.slice("#at-".length).replace(/%2F/gi, "/")}`;
+    const anchorName = `blocks:${location.hash.slice("#at-".length).replace(/%2F/gi, "/")}`;
     eachSpot(view.state.doc, (name, _node, at) => {
-      if (name !== wanted) return;
+      if (name !== anchorName) return;
       view.dispatch(view.state.tr.setSelection(Selection.near(view.state.doc.resolve(at))));
       view.focus();
       view.nodeDOM(at).scrollIntoView({ block: "center", inline: "center" });
@@ -147,7 +147,7 @@ class Editor {
 }
 
 /** Return null if the user typed in the plain field before this script loaded. */
-export function startEditor(place, onChange) {
-  const plain = place.querySelector("textarea[data-plain]");
-  return plain.value === plain.defaultValue ? new Editor(place, onChange) : null;
+export function startEditor(container, onChange) {
+  const textarea = container.querySelector("textarea[data-plain]");
+  return textarea.value === textarea.defaultValue ? new Editor(container, onChange) : null;
 }

@@ -17,12 +17,12 @@ function identifyChildren(tr, parent, start) {
   parent.forEach(({ attrs }, offset) => owners.get(attrs.id)?.offset === offset || tr.setNodeAttribute(start + offset, "id", newId()));
 }
 
-function completeTable(tr, table, at) {
+function completeTable(tr, table, pos) {
   const [{ width }, { columns }] = [TableMap.get(table), table.attrs];
-  if (columns.length !== width) tr.setNodeAttribute(at, "columns", Array.from({ length: width }, (_, index) => columns[index] ?? newColumn(columns)));
-  identifyChildren(tr, table, at + 1);
+  if (columns.length !== width) tr.setNodeAttribute(pos, "columns", Array.from({ length: width }, (_, index) => columns[index] ?? newColumn(columns)));
+  identifyChildren(tr, table, pos + 1);
   const lastHeader = table.children.findLastIndex((row) => row.attrs.header);
-  table.forEach((row, offset, index) => index < lastHeader && !row.attrs.header && tr.setNodeAttribute(at + 1 + offset, "header", true));
+  table.forEach((row, offset, index) => index < lastHeader && !row.attrs.header && tr.setNodeAttribute(pos + 1 + offset, "header", true));
 }
 
 const isRagged = (node) => node.type === nodes.table && (TableMap.get(node).problems || TableMap.get(node).width !== node.attrs.columns.length);
@@ -31,10 +31,10 @@ export const uniqueIds = new Plugin({
   // Undoing a new column after a colleague added a row would shift that row's values into other columns.
   filterTransaction: (tr) => !isHistoryTransaction(tr) || !tr.doc.children.some(isRagged),
   appendTransaction(changes, before, { doc, tr, storedMarks }) {
-    if (!changes.some((one) => one.docChanged)) return null;
+    if (!changes.some((transaction) => transaction.docChanged)) return null;
     const unchanged = new Set(before.doc.children);
     identifyChildren(tr, doc, 0);
-    doc.forEach((node, at) => node.type === nodes.table && !unchanged.has(node) && completeTable(tr, node, at));
+    doc.forEach((node, pos) => node.type === nodes.table && !unchanged.has(node) && completeTable(tr, node, pos));
     return tr.docChanged ? tr.setStoredMarks(storedMarks) : null;
   },
 });

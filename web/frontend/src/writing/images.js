@@ -11,18 +11,18 @@ const TIMEOUT = 180_000;
 export const percentOf = (pixels, available = TEXT_WIDTH) => Math.min(Math.max(Math.round((100 * pixels) / available), 1), 100);
 
 function placeholders(doc) {
-  const found = [];
-  doc.descendants((node, at) => {
-    if (node.attrs.pending) found.push({ node, at });
+  const images = [];
+  doc.descendants((node, pos) => {
+    if (node.attrs.pending) images.push({ node, at: pos });
     return !node.isTextblock;
   });
-  return found;
+  return images;
 }
 
-function placeOf($at) {
+function describeLocation($at) {
   if ($at.depth < 3) return { near: $at.doc.textBetween(Math.max($at.pos - 200, 0), $at.pos, " ") };
   const { top, left } = TableMap.get($at.node(1)).findCell($at.before(3) - $at.start(1));
-  return { ...placeOf($at.doc.resolve($at.before(1))), cell: [top + 1, left + 1] };
+  return { ...describeLocation($at.doc.resolve($at.before(1))), cell: [top + 1, left + 1] };
 }
 
 export class Uploads {
@@ -53,7 +53,7 @@ export class Uploads {
     for (let next; ([next] = waiting()).length > 0; ) {
       const { pending } = next.node.attrs;
       const result = await this.send(pending).catch(() => ({}));
-      for (const one of waiting().reverse()) if (one.node.attrs.pending === pending) this.finish(one, result);
+      for (const placeholder of waiting().reverse()) if (placeholder.node.attrs.pending === pending) this.finish(placeholder, result);
     }
     this.isBusy = false;
   }
@@ -69,19 +69,19 @@ export class Uploads {
     return (await fetch(imagesUrl(), { method: "POST", body, headers, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT) })).json();
   }
 
-  finish({ node: { attrs }, at }, { sha256, pixel_width, pixel_height, message, title }) {
+  finish({ node: { attrs }, at: pos }, { sha256, pixel_width, pixel_height, message, title }) {
     const { view, words, report } = this.editor;
     const { tr, doc } = view.state;
     if (sha256) {
-      const width = doc.resolve(at).depth > 0 ? 100 : percentOf(pixel_width * Math.min(DEFAULT_MAX_HEIGHT / pixel_height, 1));
-      tr.setNodeAttribute(at, "image", { ...(!attrs.image.sha256 && { width }), ...attrs.image, sha256, pixel_width, pixel_height }).setNodeAttribute(at, "pending", null);
+      const width = doc.resolve(pos).depth > 0 ? 100 : percentOf(pixel_width * Math.min(DEFAULT_MAX_HEIGHT / pixel_height, 1));
+      tr.setNodeAttribute(pos, "image", { ...(!attrs.image.sha256 && { width }), ...attrs.image, sha256, pixel_width, pixel_height }).setNodeAttribute(pos, "pending", null);
     } else {
       const texts = [attrs.caption, attrs.source && `${words.source}: ${attrs.source}`].filter(Boolean);
-      tr.replaceWith(at, at + 1, texts.map((text) => toNode({ runs: [{ text }] })));
-      report.add([{ message: message ?? title ?? words.uploadFailed, detail: this.files.get(attrs.pending)?.name ?? attrs.image.alt, ...placeOf(doc.resolve(at)) }]);
+      tr.replaceWith(pos, pos + 1, texts.map((text) => toNode({ runs: [{ text }] })));
+      report.add([{ message: message ?? title ?? words.uploadFailed, detail: this.files.get(attrs.pending)?.name ?? attrs.image.alt, ...describeLocation(doc.resolve(pos)) }]);
     }
     view.dispatch(tr.setMeta("addToHistory", false));
     // The dialog must not interrupt someone who went on working during the upload.
-    if (sha256 && doc === this.awaitsCaption && view.hasFocus() && placeholders(doc).length === 1) editBlock(this.editor, at);
+    if (sha256 && doc === this.awaitsCaption && view.hasFocus() && placeholders(doc).length === 1) editBlock(this.editor, pos);
   }
 }

@@ -1,91 +1,92 @@
-// The workspace of a plan: its forms save themselves, nothing leaves the page before them, and the findings follow.
+// The plan workspace. Its forms autosave, navigation waits for pending saves, and the findings refresh
+// after each save.
 import { make } from "./dom.js";
-import { allKept, keep } from "./kept.js";
-import { startOthers } from "./others.js";
+import { readUnsavedRecords, keep } from "./kept.js";
+import { startPresence } from "./others.js";
 import { inWords, Part } from "./part.js";
 
-const desk = document.querySelector("[data-writing]");
-const state = desk.querySelector("[data-state]");
-const words = desk.dataset;
-const parts = [...desk.querySelectorAll("form[data-part]")].map((form) => new Part(form, tell)).filter((part) => !part.isPlain);
+const workspace = document.querySelector("[data-writing]");
+const state = workspace.querySelector("[data-state]");
+const pageData = workspace.dataset;
+const parts = [...workspace.querySelectorAll("form[data-part]")].map((form) => new Part(form, showSaveStatus)).filter((part) => !part.isPlain);
 const saveAll = () => Promise.all(parts.map((part) => part.save()));
 let lastSaved = "";
-let freshening = 0;
+let refreshCount = 0;
 
-// "Saved" never stands beside what is not.
-function tell(saved) {
+// Shows "Saved" only when no part has unsaved changes or a conflict.
+function showSaveStatus(saved) {
   if (saved) {
     lastSaved = saved;
-    freshen();
+    refreshFindings();
   }
-  const open = parts.filter((part) => part.isChanged);
-  const isHeld = open.some((part) => part.hasFailed && part.isKept);
-  const waiting = parts.some((part) => part.hasClash) ? words.choose : open.length > 0 && (isHeld ? words.kept : words.unsaved);
+  const unsavedParts = parts.filter((part) => part.isChanged);
+  const isStoredLocally = unsavedParts.some((part) => part.hasFailed && part.isKept);
+  const waiting = parts.some((part) => part.hasClash) ? pageData.choose : unsavedParts.length > 0 && (isStoredLocally ? pageData.kept : pageData.unsaved);
   if (state.textContent !== (waiting || lastSaved)) state.textContent = waiting || lastSaved;
   state.classList.toggle("is-waiting", Boolean(waiting));
 }
 
-async function freshen() {
-  const turn = ++freshening;
-  const answer = await fetch(location.pathname + location.search, { redirect: "manual", headers: { "X-Refresh": "1" } }).catch(() => null);
-  const text = answer?.ok && (await answer.text().catch(() => ""));
-  if (!text || turn !== freshening) return;
-  const scrolled = desk.querySelector(".writing-entries")?.scrollTop;
+async function refreshFindings() {
+  const refreshId = ++refreshCount;
+  const response = await fetch(location.pathname + location.search, { redirect: "manual", headers: { "X-Refresh": "1" } }).catch(() => null);
+  const text = response?.ok && (await response.text().catch(() => ""));
+  if (!text || refreshId !== refreshCount) return;
+  const scrolled = workspace.querySelector(".writing-entries")?.scrollTop;
   const page = new DOMParser().parseFromString(text, "text/html");
-  for (const old of desk.querySelectorAll("[data-fresh]")) {
+  for (const old of workspace.querySelectorAll("[data-fresh]")) {
     const fresh = page.getElementById(old.id);
     for (const fold of old.querySelectorAll("[data-kind] > [open]")) fresh?.querySelector(`[data-kind="${fold.parentNode.dataset.kind}"] > details`)?.setAttribute("open", "");
     if (fresh && !old.matches(":focus-within, :active")) old.replaceChildren(...fresh.childNodes);
   }
-  desk.querySelector(".writing-entries")?.scrollTo(0, scrolled);
+  workspace.querySelector(".writing-entries")?.scrollTo(0, scrolled);
   markFields();
 }
 
 function markFields() {
-  for (const field of desk.querySelectorAll(".has-finding")) {
+  for (const field of workspace.querySelectorAll(".has-finding")) {
     field.classList.remove("has-finding");
     field.removeAttribute("aria-describedby");
   }
-  desk.querySelectorAll("[data-about]").forEach((finding, at) => {
+  workspace.querySelectorAll("[data-about]").forEach((finding, index) => {
     const [uid, key] = finding.dataset.about.split(" ");
     const field = parts.find(({ form }) => form.dataset.part === uid)?.inputs.get(key);
-    finding.id = `finding-${at}`;
+    finding.id = `finding-${index}`;
     field?.classList.add("has-finding");
     field?.setAttribute("aria-describedby", finding.id);
   });
 }
 
-// Its part may be elsewhere or gone, so the text itself is shown.
+// Shows locally stored text that no form on this page can restore.
 function showLeftover({ id, to, title, values }) {
   const notice = make("div", { className: "notice notice-due d-block", role: "alert" });
-  const line = make("p", { textContent: `${words.left} ` });
+  const line = make("p", { textContent: `${pageData.left} ` });
   line.append(make("a", { href: to, textContent: title }));
-  const discard = make("button", { type: "button", className: "btn btn-sm btn-quiet", textContent: words.discard });
+  const discard = make("button", { type: "button", className: "btn btn-sm btn-quiet", textContent: pageData.discard });
   discard.addEventListener("click", () => keep(id, null) && notice.remove());
-  notice.append(line, make("textarea", { className: "form-control my-2", readOnly: true, ariaLabel: words.left, value: inWords(values) }), discard);
-  desk.querySelector("[data-leftovers]").append(notice);
+  notice.append(line, make("textarea", { className: "form-control my-2", readOnly: true, ariaLabel: pageData.left, value: inWords(values) }), discard);
+  workspace.querySelector("[data-leftovers]").append(notice);
 }
 
-function afterSaving(event, goOn) {
+function afterSaving(event, proceed) {
   if (event.defaultPrevented || !parts.some((part) => part.isChanged && !part.hasFailed)) return;
   event.preventDefault();
   event.stopImmediatePropagation();
-  saveAll().then(goOn);
+  saveAll().then(proceed);
 }
 
-for (const record of allKept().filter(({ to }) => to?.startsWith(`${words.writing}/`))) {
+for (const record of readUnsavedRecords().filter(({ to }) => to?.startsWith(`${pageData.writing}/`))) {
   if (parts.some((part) => part.takeUp(record) && part.isKept)) keep(record.id, null);
   else showLeftover(record);
 }
 for (const part of parts) if (part.isChanged) part.changed();
 markFields();
-startOthers(desk, parts, freshen);
-// The outline scrolls by itself on a desk, and the page must not move with it.
-const here = desk.querySelector("#outline [aria-current]");
-const entries = here?.closest(".writing-entries, #outline");
-entries?.scrollTo(0, here.offsetTop - entries.clientHeight / 2);
+startPresence(workspace, parts, refreshFindings);
+// Scroll the outline to the current entry without scrolling the page.
+const currentEntry = workspace.querySelector("#outline [aria-current]");
+const entries = currentEntry?.closest(".writing-entries, #outline");
+entries?.scrollTo(0, currentEntry.offsetTop - entries.clientHeight / 2);
 
-// A finding may lead to a field in a fold, which not every browser opens by itself.
+// A finding may link to a field in a closed <details>, which some browsers do not open automatically.
 function unfoldTarget() {
   const field = document.querySelector("details:not([open]) :target");
   if (!field) return;

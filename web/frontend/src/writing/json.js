@@ -64,7 +64,7 @@ function tableJson(table) {
   const [ids, { columns, ...attrs }] = [columnIds(table), changedAttrs(table)];
   const span = (name, count) => (count > 1 ? `"${name}":${count},` : "");
   const cellJson = (cell, id) => `{"column":"${id}",${span("rowspan", cell.attrs.rowspan)}${span("colspan", cell.attrs.colspan)}"blocks":${toJson(cell)}}`;
-  const rows = table.children.map((row, at) => `{"id":"${row.attrs.id}","cells":[${row.children.map((cell, index) => cellJson(cell, ids[at][index]))}]}`);
+  const rows = table.children.map((row, rowIndex) => `{"id":"${row.attrs.id}","cells":[${row.children.map((cell, index) => cellJson(cell, ids[rowIndex][index]))}]}`);
   const grid = { header_rows: table.children.filter((row) => row.attrs.header).length, columns };
   return withField({ ...attrs, kind: "table" }, "table", withField(grid, "rows", `[${rows}]`));
 }

@@ -1,22 +1,22 @@
-// What the server does not have yet stays in this browser, under the name of who typed it, until it has.
+// Keeps unsaved text in localStorage, per user, until the server has saved it.
 
-const MINE = `writing:${document.documentElement.dataset.person}:`;
+const USER_PREFIX = `writing:${document.documentElement.dataset.person}:`;
 
-/** Keep a record, or forget it; tells whether the browser could. */
+/** Store a record, or delete it if `record` is null. Return whether that succeeded. */
 export function keep(id, record) {
   try {
-    if (record) localStorage.setItem(MINE + id, JSON.stringify(record));
-    else localStorage.removeItem(MINE + id);
+    if (record) localStorage.setItem(USER_PREFIX + id, JSON.stringify(record));
+    else localStorage.removeItem(USER_PREFIX + id);
     return true;
   } catch {
     return false; // the browser allows no storage, or it is full
   }
 }
 
-export function allKept() {
+export function readUnsavedRecords() {
   try {
-    const ids = Object.keys(localStorage).filter((key) => key.startsWith(MINE));
-    return ids.map((key) => ({ ...JSON.parse(localStorage.getItem(key)), id: key.slice(MINE.length) }));
+    const ids = Object.keys(localStorage).filter((key) => key.startsWith(USER_PREFIX));
+    return ids.map((key) => ({ ...JSON.parse(localStorage.getItem(key)), id: key.slice(USER_PREFIX.length) }));
   } catch {
     return [];
   }

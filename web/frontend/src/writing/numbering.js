@@ -10,7 +10,7 @@ export function formatNumber(number, format) {
   if (format === "decimal" || number < 1 || number > 999) return String(number);
   const letters = ALPHABETS[format];
   if (letters) return letters[(number - 1) % letters.length].repeat(Math.ceil(number / letters.length));
-  const roman = String(number).padStart(3, "0").replace(/\d/g, (digit, place) => ROMAN[digit].replace(/\d/g, (sign) => ["cdm", "xlc", "ivx"][place][sign]));
+  const roman = String(number).padStart(3, "0").replace(/\d/g, (digit, position) => ROMAN[digit].replace(/\d/g, (symbolIndex) => ["cdm", "xlc", "ivx"][position][symbolIndex]));
   return format === "upper_roman" ? roman.toUpperCase() : roman;
 }
 
@@ -34,14 +34,14 @@ export class ListCounter {
   /** Count a block and return its label. */
   count(kind, { level = 0, number_format: format = "decimal", pattern, start, continues }) {
     if (kind !== "numbered") {
-      for (const one of this.levels.slice(kind === "bullet" ? level : 0)) one.isInterrupted = true;
+      for (const levelState of this.levels.slice(kind === "bullet" ? level : 0)) levelState.isInterrupted = true;
       return kind === "bullet" ? pattern || "•–"[level % 2] : "";
     }
     const number = start ?? this.nextNumber(level, continues);
     this.levels = [...Array.from({ length: level }, (_, index) => this.levels[index] ?? { number: 1, format }), { number, format }];
-    return (pattern || `%${level + 1}.`).replace(/%([1-9])/g, (_, place) => {
-      const one = this.levels[Math.min(place - 1, level)];
-      return formatNumber(one.number, one.format);
+    return (pattern || `%${level + 1}.`).replace(/%([1-9])/g, (_, position) => {
+      const levelState = this.levels[Math.min(position - 1, level)];
+      return formatNumber(levelState.number, levelState.format);
     });
   }
 }

@@ -1,15 +1,16 @@
-// One form that saves itself. With its texts it sends those that it began with, so that the server can merge.
+// A form that autosaves. Each save includes the original values (`base`), so that the server can merge
+// concurrent edits.
 import { startEditor } from "./editor.js";
 import { plainText } from "./json.js";
 import { keep } from "./kept.js";
 import { newId } from "./schema.js";
 
-const AFTER_LAST_KEY = 2000;
-const AT_THE_LATEST = 15_000;
+const DEBOUNCE_MS = 2000;
+const MAX_SAVE_DELAY_MS = 15_000;
 const STORE_DELAY = 300; // a long chapter is too large to store on every key
-const TRIES_AGAIN = 5000;
-const LONGEST_WAIT = 30_000;
-const OF_THE_LINE = new Set([0, 502, 504]);
+const RETRY_MS = 5000;
+const TIMEOUT_MS = 30_000;
+const NETWORK_ERROR_STATUSES = new Set([0, 502, 504]);
 
 export const inWords = (values) =>
   Object.entries(values)
@@ -19,18 +20,18 @@ export const inWords = (values) =>
 
 export class Part {
   id = newId();
-  unanswered = null; // a save that may have arrived: it goes again as it was, before anything newer
+  unanswered = null; // an unacknowledged save, which is resent unchanged before any newer one
   isKept = true;
   hasFailed = false;
   shownBack = {};
 
-  constructor(form, tell) {
-    Object.assign(this, { form, tell, to: form.getAttribute("action"), base: JSON.parse(form.elements.base.value) });
-    const place = form.querySelector("[data-editor-of]");
-    const editor = place && startEditor(place, () => this.changed());
-    this.isPlain = Boolean(place) && !editor; // it stays a form with a button
+  constructor(form, onStatusChange) {
+    Object.assign(this, { form, tell: onStatusChange, to: form.getAttribute("action"), base: JSON.parse(form.elements.base.value) });
+    const container = form.querySelector("[data-editor-of]");
+    const editor = container && startEditor(container, () => this.changed());
+    this.isPlain = Boolean(container) && !editor; // it stays a form with a button
     if (this.isPlain) return;
-    this.inputs = new Map([...form.elements].map((input) => [input.name, input])); // a form's own lookup takes ids for names
+    this.inputs = new Map([...form.elements].map((input) => [input.name, input])); // form.elements would also match IDs
     this.fields = Object.fromEntries(Object.keys(this.base).map((key) => [key, key === "blocks" ? editor : fieldOf(this.inputs.get(key))]));
     this.hasClash = "clashing" in form.dataset;
     this.saved = { ...this.base, ...(editor && { blocks: editor.get() }) };
@@ -54,11 +55,11 @@ export class Part {
   changed() {
     this.storing ??= setTimeout(() => this.store(), STORE_DELAY);
     this.since ??= Date.now();
-    this.saveIn(Math.min(AFTER_LAST_KEY, this.since + AT_THE_LATEST - Date.now()));
+    this.saveIn(Math.min(DEBOUNCE_MS, this.since + MAX_SAVE_DELAY_MS - Date.now()));
     this.tell();
   }
 
-  /** Go on with what an earlier page has not sent; tells whether this form has its fields. */
+  /** Restore unsaved values from an earlier page load. Return whether this form accepted them. */
   takeUp({ to, values, base }) {
     if (to !== this.to || this.isChanged || this.hasClash || !Object.keys(values).every((key) => key in this.fields)) return false;
     for (const [key, text] of Object.entries(values)) this.fields[key].set(text);
@@ -72,10 +73,10 @@ export class Part {
   store() {
     clearTimeout(this.storing);
     this.storing = null;
-    const open = Object.entries(this.values).filter(([key, text]) => text !== this.saved[key] || (this.hasClash && text !== this.base[key]));
-    const base = Object.fromEntries(open.map(([key]) => [key, this.base[key]]));
-    const record = { to: this.to, title: this.form.dataset.title, values: Object.fromEntries(open), base };
-    this.isKept = keep(this.id, open.length > 0 ? record : null);
+    const unsavedEntries = Object.entries(this.values).filter(([key, text]) => text !== this.saved[key] || (this.hasClash && text !== this.base[key]));
+    const base = Object.fromEntries(unsavedEntries.map(([key]) => [key, this.base[key]]));
+    const record = { to: this.to, title: this.form.dataset.title, values: Object.fromEntries(unsavedEntries), base };
+    this.isKept = keep(this.id, unsavedEntries.length > 0 ? record : null);
   }
 
   saveIn(wait) {
@@ -83,7 +84,7 @@ export class Part {
     this.timer = setTimeout(() => this.save(), wait);
   }
 
-  /** Save after what is on its way. */
+  /** Queue a save behind any that is in progress. */
   save(choose = "") {
     clearTimeout(this.timer);
     if (this.storing) this.store();
@@ -100,56 +101,57 @@ export class Part {
     const body = new FormData();
     for (const entry of Object.entries({ ...sent.values, base: JSON.stringify(sent.base), choose: sent.choose })) body.append(...entry);
     const headers = { Accept: "application/json", "X-CSRFToken": document.querySelector('meta[name="csrf-token"]').content };
-    const answer = await fetch(this.to, { method: "POST", body, headers, redirect: "manual", signal: AbortSignal.timeout(LONGEST_WAIT) }).catch(() => null);
-    const said = await answer?.json().catch(() => null);
-    this.hasFailed = !(answer?.ok && said);
-    if (this.hasFailed) await this.failed(answer, said);
-    else this.arrived(sent, said);
+    const response = await fetch(this.to, { method: "POST", body, headers, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
+    const result = await response?.json().catch(() => null);
+    this.hasFailed = !(response?.ok && result);
+    if (this.hasFailed) await this.failed(response, result);
+    else this.arrived(sent, result);
     this.store();
     return !this.hasFailed;
   }
 
-  arrived(sent, said) {
+  arrived(sent, result) {
     this.unanswered = null;
     for (const [key, field] of Object.entries(this.fields)) {
-      const goesOn = field.get() !== sent.values[key] || field.isBusy();
-      if (!goesOn) field.set(said.values[key]);
-      this.base[key] = (goesOn ? said.behind : said.base)[key];
-      this.saved[key] = goesOn ? sent.values[key] : field.get();
-      this.shownBack[key] = goesOn ? { text: said.values[key], base: said.base[key] } : null;
+      const isStillEditing = field.get() !== sent.values[key] || field.isBusy();
+      if (!isStillEditing) field.set(result.values[key]);
+      this.base[key] = (isStillEditing ? result.behind : result.base)[key];
+      this.saved[key] = isStillEditing ? sent.values[key] : field.get();
+      this.shownBack[key] = isStillEditing ? { text: result.values[key], base: result.base[key] } : null;
     }
     const clashes = this.form.querySelector("[data-clashes]");
     const hadFocus = clashes.contains(document.activeElement);
-    if (said.clashes !== this.clashes) clashes.innerHTML = said.clashes;
+    if (result.clashes !== this.clashes) clashes.innerHTML = result.clashes;
     if (hadFocus) this.form.querySelector("[name=choose], #blocks, textarea, input:not([type=hidden])").focus();
-    Object.assign(this, { clashes: said.clashes, hasClash: said.clashes !== "" });
+    Object.assign(this, { clashes: result.clashes, hasClash: result.clashes !== "" });
     this.form.querySelector("[data-problem]").replaceChildren();
-    for (const input of document.querySelectorAll(`[data-revision-of="${this.form.dataset.part}"]`)) input.value = said.revision;
-    this.tell(said.said);
+    for (const input of document.querySelectorAll(`[data-revision-of="${this.form.dataset.part}"]`)) input.value = result.revision;
+    this.tell(result.said);
   }
 
-  async failed(answer, said) {
-    const status = answer?.status ?? 0;
-    const isOfSession = answer?.type === "opaqueredirect" || answer?.headers.get("X-Saanphaen-Problem") === "session";
-    if (OF_THE_LINE.has(status) && !isOfSession) document.dispatchEvent(new Event("htmx:sendError")); // line.js says so
+  async failed(response, result) {
+    const status = response?.status ?? 0;
+    const isOfSession = response?.type === "opaqueredirect" || response?.headers.get("X-Saanphaen-Problem") === "session";
+    if (NETWORK_ERROR_STATUSES.has(status) && !isOfSession) document.dispatchEvent(new Event("htmx:sendError")); // line.js shows the offline notice
     if (isOfSession) await renewToken();
-    const mayPass = isOfSession || status < 400 || status >= 500 || status === 429;
-    if (mayPass) this.saveIn(TRIES_AGAIN);
+    const isTemporary = isOfSession || status < 400 || status >= 500 || status === 429;
+    if (isTemporary) this.saveIn(RETRY_MS);
     else this.unanswered = null;
-    if (!said?.title) return;
-    const notice = Object.assign(document.createElement("p"), { className: "notice notice-late", role: "alert", textContent: [said.title, said.detail].join(" ") });
-    const place = this.form.querySelector("[data-problem]");
-    if (place.textContent !== notice.textContent) place.replaceChildren(notice);
+    if (!result?.title) return;
+    const notice = Object.assign(document.createElement("p"), { className: "notice notice-late", role: "alert", textContent: [result.title, result.detail].join(" ") });
+    const container = this.form.querySelector("[data-problem]");
+    if (container.textContent !== notice.textContent) container.replaceChildren(notice);
   }
 
-  // Nothing is written into a field under somebody's hands: how it was read is shown once they leave it.
+  // Handles a field losing focus. The server's version of its value is applied only now, so that typing is
+  // not disturbed.
   left(key) {
     if (!(key in this.fields)) return;
-    const back = this.shownBack[key];
+    const serverValue = this.shownBack[key];
     if (this.isChanged) this.save();
-    else if (back) {
-      this.fields[key].set(back.text);
-      this.base[key] = back.base;
+    else if (serverValue) {
+      this.fields[key].set(serverValue.text);
+      this.base[key] = serverValue.base;
       this.saved[key] = this.fields[key].get();
     }
     this.shownBack[key] = null;
@@ -167,8 +169,8 @@ function fieldOf(input) {
 }
 
 async function renewToken() {
-  const answer = await fetch(document.documentElement.dataset.tokenUrl, { redirect: "manual", cache: "no-store" }).catch(() => null);
-  const token = answer?.ok && (await answer.json().catch(() => null))?.token;
+  const response = await fetch(document.documentElement.dataset.tokenUrl, { redirect: "manual", cache: "no-store" }).catch(() => null);
+  const token = response?.ok && (await response.json().catch(() => null))?.token;
   if (!token) return;
   document.querySelector('meta[name="csrf-token"]').content = token;
   for (const input of document.querySelectorAll('input[name="csrf_token"]')) input.value = token;

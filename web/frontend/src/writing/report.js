@@ -10,21 +10,21 @@ function lastWords(text) {
 }
 
 export function startReport(editor) {
-  const { place, words } = editor;
-  const notice = place.querySelector("[data-not-kept]");
+  const { place: container, words } = editor;
+  const notice = container.querySelector("[data-not-kept]");
   const list = notice.querySelector("ul");
   notice.querySelector("button").addEventListener("click", () => {
     notice.hidden = true;
     list.replaceChildren();
     editor.view.focus();
   });
-  function line({ kind, message = words.losses[kind], detail, near, cell }) {
+  function renderLoss({ kind, message = words.losses[kind], detail, near, cell }) {
     const where = [cell && fill(words.inCell, { row: cell[0], column: cell[1] }), near.trim() ? fill(words.after, { text: lastWords(near.trim()) }) : !cell && words.atStart];
     return make("li", {}, make("strong", {}, where.filter(Boolean).join(" ")), `: ${message}`, detail ? ` (${detail.trim().slice(0, 120)})` : "");
   }
   return {
     add(losses) {
-      for (const loss of losses) list.append(line(loss));
+      for (const loss of losses) list.append(renderLoss(loss));
       notice.hidden = list.childElementCount === 0;
     },
   };

@@ -15,8 +15,8 @@ function node(name, defaults, draw, spec, getAttrs = storedAttrs) {
     attrs: Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, { default: value }])),
     parseDOM: [{ tag: `[data-chapter-node="${name}"]`, getAttrs, priority: 60 }],
     toDOM({ attrs }) {
-      const [tag, own, ...content] = draw(attrs);
-      return [tag, { ...own, "data-chapter-node": name, "data-attrs": JSON.stringify(attrs) }, ...content];
+      const [tag, domAttrs, ...content] = draw(attrs);
+      return [tag, { ...domAttrs, "data-chapter-node": name, "data-attrs": JSON.stringify(attrs) }, ...content];
     },
   };
 }

@@ -7,59 +7,59 @@ import { isBlank, nodes } from "./schema.js";
 const idsOf = (parent) => parent.children.map(({ attrs }) => attrs.id);
 
 // Blocks in a cell have no ids. They are matched from the end while they are equal, and otherwise by position.
-function cellKeys(old, wanted) {
-  let same = 0;
-  while (same < Math.min(old.childCount, wanted.childCount) && old.children.at(-1 - same).content.eq(wanted.children.at(-1 - same).content)) same += 1;
-  return [old, wanted].map(({ children }) => children.map((_, index) => (index < children.length - same ? index : index - children.length)));
+function cellKeys(old, target) {
+  let equalCount = 0;
+  while (equalCount < Math.min(old.childCount, target.childCount) && old.children.at(-1 - equalCount).content.eq(target.children.at(-1 - equalCount).content)) equalCount += 1;
+  return [old, target].map(({ children }) => children.map((_, index) => (index < children.length - equalCount ? index : index - children.length)));
 }
 
-function patchText(tr, start, old, wanted) {
-  const from = old.findDiffStart(wanted);
+function patchText(tr, start, old, target) {
+  const from = old.findDiffStart(target);
   if (from === null) return;
-  const { a, b } = old.findDiffEnd(wanted);
+  const { a, b } = old.findDiffEnd(target);
   const overlap = Math.max(from - Math.min(a, b), 0);
-  tr.replaceWith(start + from, start + a + overlap, wanted.cut(from, b + overlap));
+  tr.replaceWith(start + from, start + a + overlap, target.cut(from, b + overlap));
 }
 
-function patchChildren(tr, start, old, wanted, [oldKeys, wantedKeys]) {
+function patchChildren(tr, start, old, target, [oldKeys, wantedKeys]) {
   const indexes = new Map(oldKeys.map((key, index) => [key, index]));
-  const columns = old.type === nodes.table && [columnIds(old), columnIds(wanted)];
-  let [at, next] = [start, 0];
-  const deleteUpTo = (end) => tr.delete(at, at + old.children.slice(next, end).reduce((size, node) => size + node.nodeSize, 0));
-  wanted.forEach((node, _offset, index) => {
-    const found = indexes.get(wantedKeys[index]);
-    if (found >= next) {
-      deleteUpTo(found);
-      patch(tr, at, old.child(found), node, columns && [columns[0][found], columns[1][index]]);
-      next = found + 1;
-    } else tr.insert(at, node);
-    at += node.nodeSize;
+  const columns = old.type === nodes.table && [columnIds(old), columnIds(target)];
+  let [pos, next] = [start, 0];
+  const deleteUpTo = (end) => tr.delete(pos, pos + old.children.slice(next, end).reduce((size, node) => size + node.nodeSize, 0));
+  target.forEach((node, _offset, index) => {
+    const oldIndex = indexes.get(wantedKeys[index]);
+    if (oldIndex >= next) {
+      deleteUpTo(oldIndex);
+      patch(tr, pos, old.child(oldIndex), node, columns && [columns[0][oldIndex], columns[1][index]]);
+      next = oldIndex + 1;
+    } else tr.insert(pos, node);
+    pos += node.nodeSize;
   });
   deleteUpTo(old.childCount);
 }
 
-function patch(tr, at, old, wanted, columns) {
-  if (old.eq(wanted)) return;
-  if (old.type === wanted.type) {
-    for (const [key, value] of Object.entries(wanted.attrs)) if (JSON.stringify(value) !== JSON.stringify(old.attrs[key])) tr.setNodeAttribute(at, key, value);
-  } else if (old.isTextblock && wanted.isTextblock) tr.setNodeMarkup(at, wanted.type, wanted.attrs);
-  else return void tr.replaceWith(at, at + old.nodeSize, wanted);
-  if (old.isTextblock) patchText(tr, at + 1, old.content, wanted.content);
-  else if (old.type !== nodes.cell) patchChildren(tr, at + 1, old, wanted, columns || [idsOf(old), idsOf(wanted)]);
-  else if (!isBlank(old) || !isBlank(wanted)) patchChildren(tr, at + 1, old, wanted, cellKeys(old, wanted));
+function patch(tr, pos, old, target, columns) {
+  if (old.eq(target)) return;
+  if (old.type === target.type) {
+    for (const [key, value] of Object.entries(target.attrs)) if (JSON.stringify(value) !== JSON.stringify(old.attrs[key])) tr.setNodeAttribute(pos, key, value);
+  } else if (old.isTextblock && target.isTextblock) tr.setNodeMarkup(pos, target.type, target.attrs);
+  else return void tr.replaceWith(pos, pos + old.nodeSize, target);
+  if (old.isTextblock) patchText(tr, pos + 1, old.content, target.content);
+  else if (old.type !== nodes.cell) patchChildren(tr, pos + 1, old, target, columns || [idsOf(old), idsOf(target)]);
+  else if (!isBlank(old) || !isBlank(target)) patchChildren(tr, pos + 1, old, target, cellKeys(old, target));
 }
 
 export function replaceChapter(view, json) {
-  const [{ doc, tr, selection, storedMarks }, wanted] = [view.state, toDocument(json)];
-  if (isBlank(doc) && isBlank(wanted)) return;
-  patchChildren(tr, 0, doc, wanted, [idsOf(doc), idsOf(wanted)]);
+  const [{ doc, tr, selection, storedMarks }, target] = [view.state, toDocument(json)];
+  if (isBlank(doc) && isBlank(target)) return;
+  patchChildren(tr, 0, doc, target, [idsOf(doc), idsOf(target)]);
   if (!tr.docChanged) return;
   // A block or row that moved was deleted and inserted again.
   const { $head } = selection;
   const spot = spotAt($head);
   if (selection.empty && $head.parent.isTextblock && spotAt(tr.selection.$head) !== spot) {
     const offset = $head.pos - $head.before(Math.min($head.depth, 3));
-    eachSpot(tr.doc, (name, node, at) => name === spot && tr.setSelection(TextSelection.near(tr.doc.resolve(at + Math.min(offset, node.nodeSize - 1)), -1)));
+    eachSpot(tr.doc, (name, node, pos) => name === spot && tr.setSelection(TextSelection.near(tr.doc.resolve(pos + Math.min(offset, node.nodeSize - 1)), -1)));
   }
   view.dispatch(tr.setStoredMarks(storedMarks).setMeta("addToHistory", false).setMeta("fromServer", true));
 }

@@ -3,7 +3,7 @@ import { chainCommands, deleteSelection, toggleMark } from "prosemirror-commands
 import { closeHistory, redo, undo } from "prosemirror-history";
 import { Selection } from "prosemirror-state";
 import { deleteRow, deleteTable, isInTable, mergeCells, splitCell } from "prosemirror-tables";
-import { align, enter, goToEnd, goToStart, indent, insertBlocks, isLandscapeAt, lineBreak, outdentAtStart, selectedBlocks, setStyle, toggleList, turnPages } from "./commands.js";
+import { align, enter, goToEnd, goToStart, indent, insertBlocks, isLandscapeAt, lineBreak, outdentAtStart, selectedBlocks, setStyle, toggleList, toggleOrientation } from "./commands.js";
 import { editBlock, editFootnote, editLink, editNumbering, newTable } from "./dialogs.js";
 import { marks, nodes } from "./schema.js";
 import * as tables from "./tables.js";
@@ -36,12 +36,12 @@ export function createTools(editor) {
     table: action(newTable),
     textToTable,
     swot: action(insertSwot),
-    image: action(({ place }) => place.querySelector("[data-image-file]").click()),
+    image: action(({ place: container }) => container.querySelector("[data-image-file]").click()),
     live: action(() => editor.changeLive(null)),
     link: action(editLink, inText),
     footnote: action(editFootnote, inText),
-    landscape: turnPages,
-    portrait: turnPages,
+    landscape: toggleOrientation,
+    portrait: toggleOrientation,
     edit: action((_, { from }) => editBlock(editor, from), ({ selection: { node } }) => Boolean(node?.isAtom) && node.type !== nodes.section_break),
     remove: deleteSelection,
     rowAbove: tables.insertRow("top"),
@@ -64,7 +64,7 @@ export function createTools(editor) {
   };
 }
 
-export function shortcuts(tools, place) {
+export function shortcuts(tools, container) {
   return {
     Enter: chainCommands(tools.edit, enter),
     "Shift-Enter": lineBreak,
@@ -86,7 +86,7 @@ export function shortcuts(tools, place) {
     "Mod-e": tools.center,
     "Mod-k": tools.link,
     "Mod-Alt-f": tools.footnote,
-    "Alt-F10": () => place.querySelector("[role=toolbar] summary").focus() ?? true,
+    "Alt-F10": () => container.querySelector("[role=toolbar] summary").focus() ?? true,
   };
 }
 
@@ -98,14 +98,14 @@ function moveFocus(bar, event) {
   if (!step) return;
   event.preventDefault();
   if (menu) menu.open = !across;
-  const all = across ? bar.querySelectorAll("summary, select, button:not(.menu-item)") : menu.querySelectorAll("summary, button");
-  const stops = [...all].filter((one) => !one.disabled && one.offsetParent);
+  const controls = across ? bar.querySelectorAll("summary, select, button:not(.menu-item)") : menu.querySelectorAll("summary, button");
+  const stops = [...controls].filter((control) => !control.disabled && control.offsetParent);
   stops.at((stops.indexOf(across && menu ? menu.firstElementChild : target) + step) % stops.length).focus();
 }
 
 /** Connect the toolbar, and return the function that shows the editor's state in it. */
-export function startToolbar({ place, view }, tools) {
-  const bar = place.querySelector("[role=toolbar]");
+export function startToolbar({ place: container, view }, tools) {
+  const bar = container.querySelector("[role=toolbar]");
   const style = bar.querySelector("select");
   const dispatch = (tr) => view.dispatch(closeHistory(tr));
   function backToText() {
@@ -121,7 +121,7 @@ export function startToolbar({ place, view }, tools) {
     if (!("repeats" in button.dataset)) backToText();
     tools[button.dataset.tool](view.state, dispatch, view);
   });
-  bar.querySelector("[data-wide]").addEventListener("click", ({ currentTarget }) => currentTarget.setAttribute("aria-pressed", place.closest(".writing").classList.toggle("is-wide")));
+  bar.querySelector("[data-wide]").addEventListener("click", ({ currentTarget }) => currentTarget.setAttribute("aria-pressed", container.closest(".writing").classList.toggle("is-wide")));
   let byKey = false;
   for (const type of ["keydown", "pointerdown"]) style.addEventListener(type, () => (byKey = type === "keydown"));
   style.addEventListener("change", () => {

@@ -28,8 +28,8 @@ export function textToTable({ doc, selection, tr }, dispatch) {
   if (!isWithinLimits(lines.length, length)) return false;
   if (!dispatch) return true;
   const columns = Array.from({ length }, () => ({ id: newId(), width: 0 }));
-  const cellsOf = (line) => columns.map((_, at) => nodes.cell.create(null, nodes.paragraph.create(null, line[at])));
-  const rows = lines.map((line, at) => nodes.row.create({ header: at === 0 && lines.length > 1 }, cellsOf(line)));
+  const cellsOf = (line) => columns.map((_, index) => nodes.cell.create(null, nodes.paragraph.create(null, line[index])));
+  const rows = lines.map((line, index) => nodes.row.create({ header: index === 0 && lines.length > 1 }, cellsOf(line)));
   const [from, to] = [first, end].map((index) => selection.$from.posAtIndex(index, 0));
   tr.replaceWith(from, to, nodes.table.create({ columns }, rows));
   dispatch(tr.setSelection(Selection.near(tr.doc.resolve(from + 1))));

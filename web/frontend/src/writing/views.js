@@ -69,8 +69,8 @@ class TableView extends CaptionedView {
   group = make("colgroup");
   table = make("table", {}, this.group, this.contentDOM);
 
-  constructor(...given) {
-    super(...given);
+  constructor(...args) {
+    super(...args);
     this.dom.classList.add("editor-table");
     this.body.append(this.table);
     this.table.addEventListener("mousemove", (event) => event.buttons || this.table.classList.toggle("can-resize", this.borderAt(event) > 0));
@@ -115,15 +115,15 @@ class TableView extends CaptionedView {
 }
 
 export function nodeViews(editor) {
-  const drawnBy = (View) => (node, _view, getPos) => {
-    const drawn = new View(editor, getPos);
-    drawn.update(node);
-    return drawn;
+  const viewFactory = (View) => (node, _view, getPos) => {
+    const nodeView = new View(editor, getPos);
+    nodeView.update(node);
+    return nodeView;
   };
   return {
-    table: drawnBy(TableView),
-    image: drawnBy(ImageView),
-    live: drawnBy(LiveView),
+    table: viewFactory(TableView),
+    image: viewFactory(ImageView),
+    live: viewFactory(LiveView),
     section_break: ({ attrs }) => ({ dom: make("div", { className: "editor-break" }, editor.words[attrs.landscape ? "landscape" : "portrait"]) }),
   };
 }

@@ -1,8 +1,7 @@
-// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1), the plan book and letters, in Typst.
-// sys.inputs.forms has them filled in as the layout says: sheets with form, title, lines, tables and notes.
-// Of a plan book it has `book` instead, with title, cover, contents, lists, passages and appendices.
-// Of a letter it has `letter`, with blocks and emblem.
-// sys.inputs.content is the plan's content as it is sealed, for columns that they lack.
+// Renders the forms จ.1 and จ.1-1 (กจ.1 and กจ.1-1 for a cluster), the plan book and letters.
+// sys.inputs.forms holds the filled-in sheets (form, title, lines, tables, notes), or a `book` (title,
+// cover, contents, lists, passages, appendices), or a `letter` (blocks, emblem). sys.inputs.content holds
+// the plan's sealed content, for columns that the sheets lack.
 #let forms = json(bytes(sys.inputs.forms))
 #let digits = forms.digits // a function that names `forms` is slow: all of it is hashed at each call
 #let size = forms.points * 1pt
@@ -35,13 +34,13 @@
   },
 )
 
-// Typst would break Thai words anywhere. In `words`, each stands between two U+200B, and stays together.
+// Typst would break Thai words anywhere, so each word in `words` is enclosed in U+200B and kept whole.
 #let word(it) = box(it)
 #let kept(words) = for (at, part) in words.split("\u{200b}").enumerate() {
   if calc.odd(at) { word(part) } else if part != "" { part }
 }
 
-// A line that begins with a tab is set in.
+// A line that begins with a tab is indented.
 #let lines(said, other: it => it) = if "\t" not in said { kept(said) } else {
   for line in said.split("\n") { if line.starts-with("\t") { pad(left: 7mm, kept(line.trim("\t"))) } else { pad(other(kept(line))) } }
 }
@@ -106,7 +105,8 @@
 
 // The name of a group is not left alone at the foot of a page.
 #let row(cells, wide: false) = {
-  // One cell that stays whole keeps its row whole, and what the page has no room for would be lost.
+  // An unbreakable cell makes its row unbreakable, so long rows must allow breaks or their overflow would
+  // be lost.
   let long = cells.any(one => one.long or one.text.len() > 900 or one.text.split("\n").len() > 15)
   let made = cells.map(cell.with(wide: wide, long: long))
   if cells != () and cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
@@ -115,7 +115,7 @@
 #let columns-of(cells) = cells.map(it => it.across).sum(default: 0)
 #let is-movable(cells, columns) = columns-of(cells) == columns and not cells.any(it => it.long or it.leads > 0 or it.text.len() > 900)
 
-// Nor does a total stand alone at the head of one: a last row that cannot break stays with it.
+// Keeps a total with the last unbreakable row, so that it is not alone at the top of a page.
 #let rows(some, wide: false, has-notes: false) = {
   let made = some.map(row.with(wide: wide))
   if some.len() > 1 and () not in some.slice(-2) {
@@ -254,7 +254,7 @@
   }
 }
 
-// A letter, in the measures of the regulation on correspondence. Without an emblem, its room is left free.
+// A letter, laid out by the regulation on correspondence. Without an emblem, its space is left blank.
 #let part(one, emblem) = if "rows" in one { block(above: 4mm, tabled(one)) } else {
   let (label, said) = (kept(one.label), kept(one.text))
   let spaced(room, body) = block(above: room + 5.3pt, width: 100%, sticky: one.stays or one.shape == "heading", body)

@@ -5,11 +5,11 @@ const THAI_VARIANTS = "\u0e10\u0e34\u0e35\u0e36\u0e37\u0e48\u0e49\u0e4a\u0e4b\u0
 
 export const cleanText = (text) =>
   text
-    .replace(/[\uf700-\uf71a]/g, (sign) => THAI_VARIANTS[sign.charCodeAt(0) - 0xf700])
+    .replace(/[\uf700-\uf71a]/g, (character) => THAI_VARIANTS[character.charCodeAt(0) - 0xf700])
     .replace(/\u0e4d([\u0e48-\u0e4b]?)\u0e32/g, "$1\u0e33")
     .replace(/[\u200b\u00ad\ufeff]/g, "");
 
-const byCode = (ranges) => new Map(Object.entries(ranges).flatMap(([first, signs]) => [...signs].map((sign, index) => [Number(first) + index, sign])));
+const byCode = (ranges) => new Map(Object.entries(ranges).flatMap(([first, characters]) => [...characters].map((character, index) => [Number(first) + index, character])));
 const FONTS = new Map([
   ["symbol", byCode({
     0x20: " !∀#∃%&∋()∗+,−./0123456789:;<=>?≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_‾αβχδεφγηιϕκλμνοπθρστυϖωξψζ{|}∼",
@@ -26,6 +26,6 @@ export const UNKNOWN = "\ufffd";
 
 /** Return what a text shows in its font. A symbol without a known equivalent becomes UNKNOWN. */
 export function decode(text, family = "") {
-  const signs = FONTS.get(family.split(",")[0].replace(/["']/g, "").trim());
-  return text.replace(signs ? /[!-\x9f\xa1-\xff\uf020-\uf0ff]/g : /[\uf020-\uf0ff]/g, (sign) => signs?.get(sign.charCodeAt(0) & 0xff) ?? UNKNOWN);
+  const characters = FONTS.get(family.split(",")[0].replace(/["']/g, "").trim());
+  return text.replace(characters ? /[!-\x9f\xa1-\xff\uf020-\uf0ff]/g : /[\uf020-\uf0ff]/g, (character) => characters?.get(character.charCodeAt(0) & 0xff) ?? UNKNOWN);
 }

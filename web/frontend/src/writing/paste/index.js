@@ -9,7 +9,7 @@ import { pasteCells } from "../tables.js";
 import { cleanText } from "./characters.js";
 import { HtmlReader } from "./reader.js";
 
-const isOwn = (html) => /<[^<>]* data-pm-slice=/.test(html) && /<[^<>]* data-chapter-node=/.test(html);
+const isFromThisEditor = (html) => /<[^<>]* data-pm-slice=/.test(html) && /<[^<>]* data-chapter-node=/.test(html);
 const mapSlice = ({ content, openStart, openEnd }, change) => new Slice(Fragment.from(content.content.map(change)), openStart, openEnd);
 
 // A paragraph at either end joins the text at the cursor. On an empty line it keeps its own alignment.
@@ -47,7 +47,7 @@ export function pasting(editor) {
       handleDOMEvents: { paste: (_view, event) => start(event.clipboardData), drop: (_view, event) => start(event.dataTransfer) },
       transformPastedText: (text) => cleanText(text),
       transformPastedHTML(html, { state }) {
-        if (isOwn(html)) return html;
+        if (isFromThisEditor(html)) return html;
         const reader = new HtmlReader(html, transfer, editor.uploads, isLandscapeAt(state.selection.$from));
         blocks = reader.read();
         editor.report.add(reader.losses);
@@ -55,12 +55,12 @@ export function pasting(editor) {
       },
       transformPasted(parsed, { state, dragging }) {
         // The original keeps its id, and with it its comments. A block that was cut keeps its id too.
-        const taken = new Set(dragging?.move ? [] : state.doc.children.map(({ attrs }) => attrs.id));
+        const usedIds = new Set(dragging?.move ? [] : state.doc.children.map(({ attrs }) => attrs.id));
         const slice = blocks ? sliceOf(blocks, state.selection) : parsed;
         const intoCell = !dragging && isInTable(state) && slice.content.content.every((node) => node.isTextblock || fitsInCell(node));
         return mapSlice(slice, (node) => {
           if (intoCell && node.type === nodes.heading) return nodes.paragraph.create({ align: node.attrs.align }, node.content);
-          return taken.has(node.attrs.id) ? node.type.create({ ...node.attrs, id: null }, node.content) : node;
+          return usedIds.has(node.attrs.id) ? node.type.create({ ...node.attrs, id: null }, node.content) : node;
         });
       },
       handlePaste: (view, _event, slice) => insertSpecially(view, slice) || pasteCells(view, slice),

@@ -36,13 +36,13 @@ export function rtfLabels(body, rtf = "") {
 
 function labelledItem(label, level, declared) {
   if (declared === "bullet" || !/[\p{L}\p{N}]/u.test(label) || (label === "o" && !declared)) return { kind: "bullet", level, pattern: ["o", "·", UNKNOWN, "•–"[level % 2]].includes(label) ? "" : label };
-  const own = [...label.matchAll(DIGITS), ...label.matchAll(LETTERS)].sort((a, b) => a.index - b.index).at(-1);
-  const counted = own && readNumber(own[0], declared);
-  if (!(counted?.number < 100_000)) return { kind: "numbered", level, pattern: label };
-  const [before, after] = [label.slice(0, own.index), `%${level + 1}${label.slice(own.index + own[0].length)}`];
-  let place = level - (before.match(DIGITS)?.length ?? 0);
-  const pattern = before.replace(DIGITS, (digits) => (++place > 0 ? `%${place}` : digits)) + after;
-  return { kind: "numbered", level, ...counted, pattern: pattern === `%${level + 1}.` ? "" : pattern, label, fixedPattern: before + after };
+  const numberMatch = [...label.matchAll(DIGITS), ...label.matchAll(LETTERS)].sort((a, b) => a.index - b.index).at(-1);
+  const parsedNumber = numberMatch && readNumber(numberMatch[0], declared);
+  if (!(parsedNumber?.number < 100_000)) return { kind: "numbered", level, pattern: label };
+  const [before, after] = [label.slice(0, numberMatch.index), `%${level + 1}${label.slice(numberMatch.index + numberMatch[0].length)}`];
+  let parentLevel = level - (before.match(DIGITS)?.length ?? 0);
+  const pattern = before.replace(DIGITS, (digits) => (++parentLevel > 0 ? `%${parentLevel}` : digits)) + after;
+  return { kind: "numbered", level, ...parsedNumber, pattern: pattern === `%${level + 1}.` ? "" : pattern, label, fixedPattern: before + after };
 }
 
 export function htmlList(element, style, outer) {

@@ -47,9 +47,9 @@ export class HtmlReader {
     Object.assign(this, { blocks: [], open: null });
     this.element(element, context);
     this.close();
-    const found = keepNumbers(this.blocks);
+    const innerBlocks = keepNumbers(this.blocks);
     Object.assign(this, { blocks, open, near });
-    return found;
+    return innerBlocks;
   }
 
   add(run, { block, align }) {
@@ -80,7 +80,7 @@ export class HtmlReader {
     if (text) this.add({ ...context.format, text: text.replaceAll("\u00a0", " ") }, context);
   }
 
-  /** Tell whether an element is no part of the visible text, and report it if it held something. */
+  /** Return whether an element is excluded from the visible text, and report any content that is lost. */
   isLeftOut(element, style) {
     if (element.matches(NOT_CONTENT) || style["mso-list"] === "ignore" || style["mso-special-character"] === "comment") return true;
     const kind =

@@ -2,7 +2,7 @@
 
 // Word marks the values from before a tracked change of format with !msorm.
 function declarations(text) {
-  const pairs = text.toLowerCase().split(";").map((one) => one.split(":").map((part) => part.replace(/\s+/g, " ").trim()));
+  const pairs = text.toLowerCase().split(";").map((declaration) => declaration.split(":").map((part) => part.replace(/\s+/g, " ").trim()));
   return Object.fromEntries(pairs.filter((pair) => pair.length > 1 && !pair[1].endsWith("!msorm")));
 }
 
@@ -11,7 +11,7 @@ export function parseHtml(html) {
   function collect(_element, css) {
     for (const rule of css.replace(/\/\*[\s\S]*?\*\/|<!--|-->/g, "").split("}")) {
       const [selectors, body = ""] = rule.split("{");
-      for (const name of selectors.toLowerCase().split(",").map((one) => one.trim())) rules.set(name, { ...rules.get(name), ...declarations(body) });
+      for (const name of selectors.toLowerCase().split(",").map((selector) => selector.trim())) rules.set(name, { ...rules.get(name), ...declarations(body) });
     }
     return "";
   }

@@ -42,13 +42,13 @@ function headerRows(elements, rows) {
 }
 
 export function readTable(reader, table, context) {
-  const all = [...table.rows];
-  const isShown = all.map((row) => !reader.isLeftOut(row, reader.styleOf(row)) && !(row.getAttribute("height") === "0" && !row.textContent.trim()));
-  const grid = layOut(all, isShown);
+  const rowElements = [...table.rows];
+  const isShown = rowElements.map((row) => !reader.isLeftOut(row, reader.styleOf(row)) && !(row.getAttribute("height") === "0" && !row.textContent.trim()));
+  const grid = layOut(rowElements, isShown);
   if (!grid) reader.lose("largeTable");
   if (!grid?.width || grid.lines.length === 0) return [];
   const width = (element) => widthOf(element, reader.styleOf(element));
-  const widths = [...table.querySelectorAll(":scope > colgroup > col, :scope > colgroup")].filter((one) => !one.firstElementChild).flatMap((column) => Array(column.span).fill(width(column)));
+  const widths = [...table.querySelectorAll(":scope > colgroup > col, :scope > colgroup")].filter((element) => !element.firstElementChild).flatMap((column) => Array(column.span).fill(width(column)));
   const outer = reader.cell;
   if (outer) reader.lose("nestedTable");
   const rows = grid.lines.map((cells, top) => ({
@@ -64,7 +64,7 @@ export function readTable(reader, table, context) {
   const caption = table.caption ? plainText(reader.blocksOf(table.caption, context), " ") : "";
   if (outer) return [...(caption ? [{ runs: [{ text: caption }] }] : []), ...rows.flatMap(({ cells }) => cells.flatMap(({ blocks }) => blocks))];
   const columns = Array.from({ length: grid.width }, (_, index) => ({ id: newId(), width: widths[index] }));
-  return [{ kind: "table", caption: CAPTIONS.table.exec(caption)?.[1] ?? caption, table: { columns, rows, header_rows: headerRows(all.filter((_, top) => isShown[top]), rows) } }];
+  return [{ kind: "table", caption: CAPTIONS.table.exec(caption)?.[1] ?? caption, table: { columns, rows, header_rows: headerRows(rowElements.filter((_, top) => isShown[top]), rows) } }];
 }
 
 const captionAfter = (words) => new RegExp(`^(?:${words})(?:ที่)?\\s*[\\d๐-๙]+(?:[.‑–-][\\d๐-๙]+)*[\\s.:–-]+(?![\\d๐-๙]+$)(.{1,250})$`, "i");
