@@ -67,7 +67,7 @@ def uploaded_files() -> list[tuple[str, IO[bytes]]]:
 
 
 def upload(importer: Importer, file: tuple[str, IO[bytes]] | None = None) -> Response | tuple[str, int]:
-    """Answer the upload form with the preview, or with the form and its error."""
+    """Handle the upload form. Redirect to the preview, or show the form again with its error."""
     try:
         return redirect(importer.url(store_file(importer, file or uploaded_file())), code=303)
     except ReadingRefused as refused:
@@ -130,12 +130,12 @@ def save_draft(importer: TableImporter, import_id: int, revision: int | None = N
 
 
 def apply(importer: Importer, import_id: int, back: str = "") -> Response:
-    """Answer the preview's form with the result, or with the preview and the reason why nothing was imported."""
+    """Handle the preview's form. Redirect to the result, or back to the preview with an error message."""
     try:
         apply_once(importer, import_id)
     except (PreviewOutdated, QuestionsOpen) as error:
         with reading() as read:
-            if importer.find(read, import_id).is_preview:  # otherwise a second click has lost the race
+            if importer.find(read, import_id).is_preview:  # Otherwise a double click has already applied it.
                 flash(refusal_of(importer, error), "due")
     return redirect(back or importer.url(import_id), code=303)
 
@@ -143,7 +143,7 @@ def apply(importer: Importer, import_id: int, back: str = "") -> Response:
 def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:
     """Apply an import, unless that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
 
-    def act(uow: UnitOfWork) -> ChangeCommand[Any] | None:
+    def apply_locked(uow: UnitOfWork) -> ChangeCommand[Any] | None:
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return None
@@ -156,7 +156,7 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
             )
         return command
 
-    if (command := transact(act)) is not None:
+    if (command := transact(apply_locked)) is not None:
         importer.submit(command)
 
 
@@ -166,8 +166,11 @@ def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> st
 
 
 def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> bool:
-    """Tell whether choices can make a table of a file. They cannot for JSON, or for formulas without values."""
-    if any(one.code is Code.UNCOMPUTED for one in refusal.causes) or parsed.source is None or _JSON.match(content):
+    """Return whether the user's choices could make a file readable as a table.
+
+    They cannot for JSON, or for formulas that were saved without values.
+    """
+    if any(cause.code is Code.UNCOMPUTED for cause in refusal.causes) or parsed.source is None or _JSON.match(content):
         return False
     return any(sheet.rows[1:] for sheet in parsed.source.sheets)
 
@@ -175,9 +178,9 @@ def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> 
 def _checked(importer: Importer, parsed: Parsed) -> Parsed:
     """Refuse too many rows, and note for the preview why a file may have been unrecognised."""
     if parsed.rows > importer.most_rows:
-        most = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}
+        row_counts = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}
         raise ReadingRefused(
-            _("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **most)
+            _("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **row_counts)
         )
     if parsed.refusal is None:
         return parsed

@@ -1,4 +1,7 @@
-"""What a feature supplies to the import flow. See docs/recipes/add-an-import.md."""
+"""The base classes through which a feature plugs into the import flow.
+
+See docs/recipes/add-an-import.md.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +47,7 @@ class Importer(ABC):
     outdated: ClassVar[LazyString]
     """The message for `PreviewOutdated(target=True)`, if the importer raises that."""
     endings: ClassVar[tuple[str, ...]] = TABLE_ENDINGS
+    # The maximum number of rows in one import.
     most_rows: ClassVar[int] = 5_000
 
     scope: str

@@ -40,14 +40,16 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
     """Render the upload form with the recent imports."""
     with reading() as read:
         page, by = importer.form(read), _only_by(importer)
-        part = offset_page("page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT)
-        recent = recent_imports(read.session, importer.kind, importer.scope, by=by, offset=part.offset)
+        recent_page = offset_page(
+            "page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT
+        )
+        recent = recent_imports(read.session, importer.kind, importer.scope, by=by, offset=recent_page.offset)
         return render_template(
             page.template,
             importer=importer,
             errors=errors,
             recent=recent,
-            recent_page=part,
+            recent_page=recent_page,
             days=KEPT_FOR.days,
             **page.context,
         )
@@ -69,10 +71,10 @@ def import_page(
         elif stored.content:
             page = importer.preview(read, stored)
         else:
-            other = options_of(stored).get("looks_like")
-            words = other_kind_words(stored.name, stored.table_kind, other) if other else ""
+            other_kind = options_of(stored).get("looks_like")
+            message = other_kind_words(stored.name, stored.table_kind, other_kind) if other_kind else ""
             causes = build(parse(stored.options).get("causes", []), list[Finding])
-            page = Page("imports/unrecognised.html", {"other_kind": words, "notices": file_notices(causes)})
+            page = Page("imports/unrecognised.html", {"other_kind": message, "notices": file_notices(causes)})
         return render_template(
             page.template,
             importer=importer,
@@ -116,7 +118,9 @@ def rejected_rows(importer: Importer, import_id: int) -> Response:
 def reasons_workbook(rows: Iterable[tuple[Place, str, str]]) -> bytes:
     """Return a workbook with the place, the text and the reason of each rejected row."""
     headings = [_("Row"), _("What the list says"), _("What to check")]
-    return as_workbook([Sheet(headings[-1], headings, ([place_words(at), text, why] for at, text, why in rows))])
+    return as_workbook(
+        [Sheet(headings[-1], headings, ([place_words(place), text, reason] for place, text, reason in rows))]
+    )
 
 
 def _only_by(importer: Importer) -> str | None:

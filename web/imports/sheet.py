@@ -24,7 +24,7 @@ from workflows.imports.readers.sheets import Opened
 from workflows.imports.reading import REMEMBERED
 from workflows.imports.remembered_choices import Recalled
 
-_MOST_ANSWERS: Final = 8  # as radio buttons
+_MOST_ANSWERS: Final = 8
 _MOST_DESCRIBED: Final = 12
 _MOST_TABS: Final = 12
 _LONG_TEXT: Final = 28
@@ -70,7 +70,7 @@ class SheetPreview:
 
     @cached_property
     def summary(self) -> Summary:
-        """What the file states, next to what was read."""
+        """The comparison of the file's stated figures with the rows that were read."""
         return Summary(self.interpretation, self.kind)
 
     @cached_property
@@ -94,15 +94,21 @@ class SheetPreview:
     @property
     def is_unrecognised(self) -> bool:
         """Whether no sheet has a table that the reader knows."""
-        has_table = any(one.aspect is Aspect.SHEET and one.value == "read" for one in self.interpretation.choices)
+        has_table = any(
+            choice.aspect is Aspect.SHEET and choice.value == "read" for choice in self.interpretation.choices
+        )
         return not self.interpretation.outcome.count and (self.question is not None or not has_table)
 
     @property
     def assumed(self) -> list[str]:
         """The areas and units of money that no cell states, once no question is open."""
-        choices = [] if self.question else [one for one in self.interpretation.choices if one.origin is Origin.ASSUMED]
-        found = (one for one in choices if one.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
-        return list(dict.fromkeys(self.fields.describe(one.aspect, one.value) for one in found))
+        choices = (
+            []
+            if self.question
+            else [choice for choice in self.interpretation.choices if choice.origin is Origin.ASSUMED]
+        )
+        areas_and_units = (choice for choice in choices if choice.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
+        return list(dict.fromkeys(self.fields.describe(choice.aspect, choice.value) for choice in areas_and_units))
 
     @cached_property
     def rejected(self) -> list[Place]:
@@ -117,15 +123,19 @@ class SheetPreview:
     @property
     def period_url(self) -> str:
         """The URL of the first field that sets a missing period, if there is one."""
-        for one in self.interpretation.choices:
-            if one.aspect is Aspect.PERIOD and one.value in _ORDINARY:
-                query: Query = {"sheet": self._sheet_number(one.sheet), "sheet_cell": one.subject, "sheet_edit": 1}
-                return self.url_of(query, Field.id_of(one.key))
+        for choice in self.interpretation.choices:
+            if choice.aspect is Aspect.PERIOD and choice.value in _ORDINARY:
+                query: Query = {
+                    "sheet": self._sheet_number(choice.sheet),
+                    "sheet_cell": choice.subject,
+                    "sheet_edit": 1,
+                }
+                return self.url_of(query, Field.id_of(choice.key))
         return ""
 
     @property
     def entries(self) -> Mapping[str, str]:
-        """What the user entered in a form that was refused."""
+        """The user's entries in a form that was rejected."""
         return self.submitted.entries if self.submitted else {}
 
     @property
@@ -146,10 +156,12 @@ class SheetPreview:
     def offered(self) -> Choices:
         """The remembered choices that await the user's confirmation, unless a question already offers them."""
         questions = self.interpretation.questions
-        asked = (
-            one.choice.key for one in questions if one.choice.aspect is Aspect.MONEY_UNIT or one.reason == REMEMBERED
+        asked_keys = (
+            question.choice.key
+            for question in questions
+            if question.choice.aspect is Aspect.MONEY_UNIT or question.reason == REMEMBERED
         )
-        excluded = {*self.choices, *asked}
+        excluded = {*self.choices, *asked_keys}
         return {key: value for key, value in self.recalled.offered.items() if key not in excluded}
 
     @property
@@ -186,14 +198,19 @@ class SheetPreview:
         choice = question.choice
         values = list(choice.options) if len(choice.options) <= _MOST_ANSWERS else []
         values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MOST_ANSWERS]
-        results = {value: figures(self.kind, one.count, one.baht) for value, one in question.differing_outcomes.items()}
+        results = {
+            value: figures(self.kind, outcome.count, outcome.baht)
+            for value, outcome in question.differing_outcomes.items()
+        }
         return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
 
     @property
     def tabs(self) -> list[tuple[int, str | None, bool]]:
         """The number and name of the sheets near the current one, and whether they have data."""
-        read = {place.sheet for place, role in self.interpretation.roles.items() if role is RowRole.DATA}
-        tabs = [(number, sheet.name, sheet.name in read) for number, sheet in enumerate(self.opened.sheets, 1)]
+        sheets_with_data = {place.sheet for place, role in self.interpretation.roles.items() if role is RowRole.DATA}
+        tabs = [
+            (number, sheet.name, sheet.name in sheets_with_data) for number, sheet in enumerate(self.opened.sheets, 1)
+        ]
         return [tab for tab in tabs if abs(tab[0] - self.window.number) < _MOST_TABS or tab[0] in (1, len(tabs))]
 
     @cached_property
@@ -203,14 +220,14 @@ class SheetPreview:
 
     @property
     def notable_settings(self) -> list[Field]:
-        """The settings that are worth reading without wanting to change them. Equal ones appear once."""
+        """The settings that are shown outside edit mode. Equal settings appear once."""
         notable: dict[tuple[str, str], Field] = {}
-        for one in self.settings:
-            aspect = one.choice.aspect
-            is_stated = one.choice.source is not None and aspect not in _SHOWN_IN_GRID
-            is_decided = one.choice.origin in (Origin.USER, Origin.CHECKED)
-            if is_decided or (one.choice.value not in _ORDINARY and (is_stated or aspect in _ALWAYS_SHOWN)):
-                notable.setdefault((one.label, one.text), one)
+        for setting in self.settings:
+            aspect = setting.choice.aspect
+            is_stated = setting.choice.source is not None and aspect not in _SHOWN_IN_GRID
+            is_decided = setting.choice.origin in (Origin.USER, Origin.CHECKED)
+            if is_decided or (setting.choice.value not in _ORDINARY and (is_stated or aspect in _ALWAYS_SHOWN)):
+                notable.setdefault((setting.label, setting.text), setting)
         return list(notable.values())
 
     @property
@@ -254,7 +271,9 @@ class SheetPreview:
 
     @cached_property
     def _sources(self) -> list[CellRef]:
-        sources = (one.choice.source for one in self.notable_settings if one.choice.aspect is not Aspect.RANGE)
+        sources = (
+            setting.choice.source for setting in self.notable_settings if setting.choice.aspect is not Aspect.RANGE
+        )
         return [source for source in sources if source and source.sheet == self.window.sheet.name]
 
     def cell_label(self, cell: CellRef) -> str:
@@ -286,8 +305,8 @@ class SheetPreview:
         return _encoded(self.window.moved({}))
 
 
-def _holds(cell: Cell, others: Iterable[CellRef]) -> bool:
-    return any(one.row and one.column is not None and contains(cell.area, one.row, one.column) for one in others)
+def _holds(cell: Cell, refs: Iterable[CellRef]) -> bool:
+    return any(ref.row and ref.column is not None and contains(cell.area, ref.row, ref.column) for ref in refs)
 
 
 def _encoded(query: Query) -> str:

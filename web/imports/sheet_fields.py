@@ -1,4 +1,7 @@
-"""The form fields of the sheet preview. Each is named `choice:<key>`, and an empty value stands for the proposal."""
+"""The form fields of the sheet preview.
+
+Each field is named `choice:<key>`. An empty value accepts the reader's proposal.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ from workflows.imports.readers.sheets import letters
 from workflows.imports.readers.tables import OF_YEAR
 
 PREFIX: Final = "choice:"
-_YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # from the current year
+_YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # Offsets from the current year.
 _HINTS: Final = {
     Aspect.RANGE: _l("Enter the first and last cell, such as A3:K120."),
     Aspect.HEADER_ROWS: _l("Enter row numbers, such as 3 or 3-4, or “none”."),
@@ -46,7 +49,7 @@ class Submitted:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Field:
-    """A choice with its wording."""
+    """The form field of a choice, with its labels, options and error."""
 
     choice: Choice
     id: str
@@ -60,7 +63,7 @@ class Field:
 
     @property
     def name(self) -> str:
-        """The name of its control."""
+        """The name of the HTML control."""
         return f"{PREFIX}{self.choice.key}"
 
     @property
@@ -70,7 +73,7 @@ class Field:
 
     @property
     def hint(self) -> str:
-        """What to type."""
+        """The instruction on what to type."""
         return str(_HINTS.get(self.choice.aspect, ""))
 
     @staticmethod
@@ -92,24 +95,26 @@ class Fields:
 
     def of(self, choice: Choice) -> Field:
         """Return the field of a choice."""
-        key, own = choice.key, self.choices.get(choice.key, "")
+        key, user_value = choice.key, self.choices.get(choice.key, "")
         entries, errors = (self.submitted.entries, self.submitted.errors) if self.submitted else ({}, {})
-        value = choice.value or own
-        origin = origin_label(replace(choice, origin=Origin.USER) if own else choice, self.interpretation.questions)
-        built = Field(
+        value = choice.value or user_value
+        origin = origin_label(
+            replace(choice, origin=Origin.USER) if user_value else choice, self.interpretation.questions
+        )
+        choice_field = Field(
             choice=choice,
             id=Field.id_of(key),
             label=choice_label(choice),
             text=value_label(choice.aspect, value, self.kind) if value else "–",
             origin=_("remembered") if key in self.remembered else origin,
-            is_chosen=bool(own),
-            options=self._options(choice, own),
-            entry=own,
+            is_chosen=bool(user_value),
+            options=self._options(choice, user_value),
+            entry=user_value,
             error=errors.get(key, ""),
         )
-        if own and choice.aspect in (Aspect.AREA, Aspect.PERIOD):
-            own = value_label(choice.aspect, own, self.kind)
-        return replace(built, entry=entries.get(built.name, own))
+        if user_value and choice.aspect in (Aspect.AREA, Aspect.PERIOD):
+            user_value = value_label(choice.aspect, user_value, self.kind)
+        return replace(choice_field, entry=entries.get(choice_field.name, user_value))
 
     def find(self, aspect: Aspect, subject: str, sheet: str | None) -> Field:
         """Return the field of the reader's choice, or an empty one."""
@@ -118,9 +123,11 @@ class Fields:
 
     def column(self, window: Window, column: int) -> Field:
         """Return the meaning of a column, preferably in the table that is shown."""
-        near = [one for one in window.tables if window.table and one.header_rows == window.table.header_rows]
+        current_tables = [
+            table for table in window.tables if window.table and table.header_rows == window.table.header_rows
+        ]
         ignored = Choice(aspect=Aspect.COLUMN, subject=letters(column), sheet=window.sheet.name, value=IGNORE)
-        choice = next((table.columns[column] for table in near if column in table.columns), ignored)
+        choice = next((table.columns[column] for table in current_tables if column in table.columns), ignored)
         return self.of(self._proposed.get(choice.key, choice) if choice is not ignored else ignored)
 
     def row(self, window: Window, number: int) -> Field:
@@ -150,8 +157,8 @@ class Fields:
 
     @cached_property
     def _proposed(self) -> dict[str, Choice]:
-        asked = (question.choice for question in self.interpretation.questions)
-        return {choice.key: choice for choice in (*asked, *self.interpretation.choices)}
+        questioned_choices = (question.choice for question in self.interpretation.questions)
+        return {choice.key: choice for choice in (*questioned_choices, *self.interpretation.choices)}
 
     @cached_property
     def _meanings(self) -> dict[str, str]:
@@ -161,11 +168,11 @@ class Fields:
         values = dict.fromkeys([IGNORE, *named, *years])
         return {value: value_label(Aspect.COLUMN, value, self.kind) for value in values}
 
-    def _options(self, choice: Choice, own: str) -> dict[str, str]:
+    def _options(self, choice: Choice, user_value: str) -> dict[str, str]:
         fixed = () if choice.options else VALUES.get(choice.aspect, ())
         options = dict(self._meanings) if choice.aspect is Aspect.COLUMN else {}
         if options or fixed or choice.options:
-            for value in (*fixed, *choice.options, choice.value, own):
+            for value in (*fixed, *choice.options, choice.value, user_value):
                 if value and value not in options:
                     options[value] = value_label(choice.aspect, value, self.kind)
         return options

@@ -51,13 +51,15 @@ def _area(text: str, unit: str) -> str:
     """Return the code of a named area, or nothing if the name is unknown, ambiguous or only similar."""
     if (code := find_area(text) or province_code(text)) or not unit:
         return code or ""
-    named = Areas(unit, provinces_around(unit)).in_text(text)
-    return named.area if named.area and named.doubt is None else ""
+    area_match = Areas(unit, provinces_around(unit)).in_text(text)
+    return area_match.area if area_match.area and area_match.doubt is None else ""
 
 
 def _check_rows(sheet: SheetPreview, name: str | None, value: str) -> None:
     ends = [int(digits) for digits in re.findall(r"\d+", value)]
-    numbers = [row.number for one in sheet.opened.sheets if name in (None, one.name) for row in one.rows]
+    numbers = [
+        row.number for worksheet in sheet.opened.sheets if name in (None, worksheet.name) for row in worksheet.rows
+    ]
     if ends and not any(min(ends) <= number <= max(ends) for number in numbers):
         last = max(numbers, default=0)
         raise InvalidEntry(_("These rows are empty. Enter rows with content; the last one is %(row)s.", row=last))
@@ -76,10 +78,10 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
     entries = {name: form[name] for name in form}
     texts = {name.removeprefix(PREFIX): text.strip() for name, text in entries.items() if name.startswith(PREFIX)}
     changes, errors = {}, {}
-    if (asked := entries.get("question")) is not None:
-        texts = {asked: entries.get("other", "").strip() or texts.get(asked, "")}
-        if not texts[asked]:
-            errors[asked] = _("Choose or enter an answer.")
+    if (question_key := entries.get("question")) is not None:
+        texts = {question_key: entries.get("other", "").strip() or texts.get(question_key, "")}
+        if not texts[question_key]:
+            errors[question_key] = _("Choose or enter an answer.")
     for key, text in texts.items():
         field = _field(sheet, key)
         try:
@@ -98,12 +100,12 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
 
 
 def _field(sheet: SheetPreview, key: str) -> Field:
-    """The preview writes the keys itself, so an invalid one is no mistake of the user's."""
+    """Return the field of a key. An invalid key gives a 400 response, because users never type keys."""
     try:
         aspect, subject, name = split_key(key)
     except ValueError:
         abort(400)
-    if name is not None and all(one.name != name for one in sheet.opened.sheets):
+    if name is not None and all(worksheet.name != name for worksheet in sheet.opened.sheets):
         abort(400)
     return sheet.fields.find(aspect, subject, name)
 
@@ -111,16 +113,19 @@ def _field(sheet: SheetPreview, key: str) -> Field:
 def _changed(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
     """Apply changes. A difference that was accepted on a sheet is asked about again when that sheet is corrected."""
     corrected = {name for aspect, _subject, name in map(split_key, changes) if aspect is not Aspect.MISMATCH}
-    kept = {}
+    retained = {}
     for key, value in sheet.choices.items():
         aspect, _subject, name = split_key(key)
         if not (aspect is Aspect.MISMATCH and corrected and (name is None or corrected & {name, None})):
-            kept[key] = value
-    return {key: value for key, value in {**kept, **changes}.items() if value}
+            retained[key] = value
+    return {key: value for key, value in {**retained, **changes}.items() if value}
 
 
 def _next_url(sheet: SheetPreview, window: Mapping[str, str], entries: Mapping[str, str]) -> str:
-    """Navigation stays in edit mode. Anything else leads to the top of the page, where the result is."""
+    """Return the URL to open after the form.
+
+    Navigation stays in edit mode. Anything else leads to the result at the top of the page.
+    """
     if not window:
         return sheet.url
     moves = {name: entries[name] for name in PARAMETERS if name in entries and (entries[name] or name == "sheet_role")}

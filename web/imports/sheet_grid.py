@@ -34,12 +34,15 @@ def visible_columns(sheet: Sheet) -> list[int]:
     """Return the columns up to the last one with a value, without the hidden ones."""
     width = 0
     for row in sheet.rows:
-        width = next((at + 1 for at in range(len(row.values) - 1, width - 1, -1) if row.values[at] is not None), width)
+        width = next(
+            (column + 1 for column in range(len(row.values) - 1, width - 1, -1) if row.values[column] is not None),
+            width,
+        )
     return [column for column in range(width) if column not in sheet.hidden_columns]
 
 
 def contains(area: Area, row: int, column: int) -> bool:
-    """Tell whether a cell is in an area."""
+    """Return whether a cell is in an area."""
     return area.first_row <= row <= area.last_row and area.first_column <= column <= area.last_column
 
 
@@ -47,16 +50,16 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
     """Return the cells of some rows and columns. A merged area shows its value on every page that it reaches."""
     values = {row.number: row.values for row in sheet.rows}
     marks = {
-        (one.row, one.column): one.kind for one in sheet.marks if one.kind in (MarkKind.STRUCK, MarkKind.INVISIBLE)
+        (mark.row, mark.column): mark.kind for mark in sheet.marks if mark.kind in (MarkKind.STRUCK, MarkKind.INVISIBLE)
     }
 
-    def cell(area: Area, rowspan: int = 1, colspan: int = 1) -> Cell:
-        own = values.get(area.first_row, ())
-        value = own[area.first_column] if area.first_column < len(own) else None
+    def make_cell(area: Area, rowspan: int = 1, colspan: int = 1) -> Cell:
+        row_values = values.get(area.first_row, ())
+        value = row_values[area.first_column] if area.first_column < len(row_values) else None
         text = _text(value, buddhist=buddhist)
         if len(text) > _LONGEST_TEXT:
-            longest = _LONGEST_TITLE if sum(map(bool, own)) == 1 else _LONGEST_TEXT
-            text = text[:longest] + ("…" if text[longest:] else "")
+            max_length = _LONGEST_TITLE if sum(map(bool, row_values)) == 1 else _LONGEST_TEXT
+            text = text[:max_length] + ("…" if text[max_length:] else "")
         return Cell(
             area=area,
             text=text,
@@ -68,12 +71,16 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
 
     numbers = [row.number for row in rows]
     merged: dict[tuple[int, int], Cell | None] = {}
-    for area, down, across in _merges(sheet, numbers, columns):
-        if not any((row, column) in merged for row in down for column in across):
-            merged |= {(row, column): None for row in down for column in across}
-            merged[down[0], across[0]] = cell(area, len(down), len(across))
+    for area, merged_rows, merged_columns in _merges(sheet, numbers, columns):
+        if not any((row, column) in merged for row in merged_rows for column in merged_columns):
+            merged |= {(row, column): None for row in merged_rows for column in merged_columns}
+            merged[merged_rows[0], merged_columns[0]] = make_cell(area, len(merged_rows), len(merged_columns))
     return [
-        [found for column in columns if (found := merged.get((row, column), cell(Area(row, column, row, column))))]
+        [
+            grid_cell
+            for column in columns
+            if (grid_cell := merged.get((row, column), make_cell(Area(row, column, row, column))))
+        ]
         for row in numbers
     ]
 
@@ -81,11 +88,12 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
 def _merges(
     sheet: Sheet, rows: Sequence[int], columns: Sequence[int]
 ) -> Iterator[tuple[Area, Sequence[int], Sequence[int]]]:
+    """Yield each merged area on the page, with the page's rows and columns that it covers."""
     for area in sheet.merged:
-        down = rows[bisect_left(rows, area.first_row) : bisect_right(rows, area.last_row)]
-        across = columns[bisect_left(columns, area.first_column) : bisect_right(columns, area.last_column)]
-        if down and across:
-            yield area, down, across
+        merged_rows = rows[bisect_left(rows, area.first_row) : bisect_right(rows, area.last_row)]
+        merged_columns = columns[bisect_left(columns, area.first_column) : bisect_right(columns, area.last_column)]
+        if merged_rows and merged_columns:
+            yield area, merged_rows, merged_columns
 
 
 def _text(value: Value, *, buddhist: bool) -> str:

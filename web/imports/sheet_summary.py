@@ -18,11 +18,11 @@ class Summary:
 
     def __init__(self, interpretation: Interpretation, kind: str) -> None:
         self._kind, self._outcome, checks = kind, interpretation.outcome, interpretation.checks
-        self._is_unit_open = any(one.choice.aspect is Aspect.MONEY_UNIT for one in interpretation.questions)
+        self._is_unit_open = any(question.choice.aspect is Aspect.MONEY_UNIT for question in interpretation.questions)
         count = Decimal(self._outcome.count)
-        numbered = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
+        agreeing = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
         self._counts = _covering(checks, CheckKind.COUNT, count)
-        self._numbers = [] if self._counts else _covering(numbered, CheckKind.RUNNING_NUMBERS, count)
+        self._numbers = [] if self._counts else _covering(agreeing, CheckKind.RUNNING_NUMBERS, count)
         self._totals = _covering(checks, CheckKind.MONEY, self._outcome.baht)
         stated = dict.fromkeys([*self._counts, *self._numbers, *self._totals])
         self.sources = list(dict.fromkeys(check.source for check in stated or checks))
@@ -33,7 +33,7 @@ class Summary:
 
     @property
     def sentence(self) -> str:
-        """What the file states and what was read. It never claims a figure that the file does not state."""
+        """The sentence that compares stated and read figures. It cites only figures that the file states."""
         if not self._outcome.count:
             return str(_("We read no rows to import. Check below how the file is read."))
         if self._is_unit_open:
@@ -53,10 +53,10 @@ class Summary:
     @staticmethod
     def difference(check: Check) -> str:
         """Return both figures of a check."""
-        both = {"stated": _plain(check.stated), "read": _plain(check.read)}
+        placeholders = {"stated": _plain(check.stated), "read": _plain(check.read)}
         if check.kind is CheckKind.RUNNING_NUMBERS:
-            return str(_("The running numbers imply %(stated)s records; we read %(read)s.", **both))
-        return str(_("The file says %(stated)s; we read %(read)s.", **both))
+            return str(_("The running numbers imply %(stated)s records; we read %(read)s.", **placeholders))
+        return str(_("The file says %(stated)s; we read %(read)s.", **placeholders))
 
 
 def figures(kind: str, count: int | None, baht: Decimal | None) -> str:
@@ -75,9 +75,9 @@ def figures(kind: str, count: int | None, baht: Decimal | None) -> str:
 
 def _covering(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) -> list[Check]:
     """Return checks that together cover all that was read: one for the file, or one for each sheet or table."""
-    whole = [check for check in checks if check.kind is kind and not check.is_partial]
-    by_sheet = list({check.source.sheet: check for check in whole}.values())
-    groups = [*([check] for check in whole), by_sheet, whole]
+    full_checks = [check for check in checks if check.kind is kind and not check.is_partial]
+    by_sheet = list({check.source.sheet: check for check in full_checks}.values())
+    groups = [*([check] for check in full_checks), by_sheet, full_checks]
     return next((group for group in groups if sum(check.read for check in group) == read), [])
 
 

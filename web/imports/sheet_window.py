@@ -31,17 +31,19 @@ class Window:
 
     def __init__(self, opened: Opened, interpretation: Interpretation, query: Mapping[str, str]) -> None:
         names = [sheet.name for sheet in opened.sheets]
-        wanted = [one.choice.sheet for one in interpretation.questions] + [one.sheet for one in interpretation.tables]
-        default = next((names.index(name) + 1 for name in wanted if name in names), 1)
+        preferred_sheets = [question.choice.sheet for question in interpretation.questions] + [
+            table.sheet for table in interpretation.tables
+        ]
+        default = next((names.index(name) + 1 for name in preferred_sheets if name in names), 1)
         self.number = offset_page("sheet", len(names), size=1, values={"sheet": str(default), **query}).number
         self.sheet = sheet = opened.sheets[self.number - 1]
         self.tables = [table for table in interpretation.tables if table.sheet == sheet.name]
         self.header_rows = {number for table in self.tables for number in table.header_rows}
         self.roles = {row.number: interpretation.roles.get(Place(sheet.name, row.number)) for row in sheet.rows}
-        counted = Counter(self.roles.values())
-        self.counts = {role: counted[role] for role in RowRole if counted[role]}
+        role_counts = Counter(self.roles.values())
+        self.counts = {role: role_counts[role] for role in RowRole if role_counts[role]}
         self.role = next((role for role in self.counts if role == query.get("sheet_role")), None)
-        is_mostly_rejected = len(sheet.rows) > ROWS and 0 < counted[RowRole.DATA] < counted[RowRole.REJECTED]
+        is_mostly_rejected = len(sheet.rows) > ROWS and 0 < role_counts[RowRole.DATA] < role_counts[RowRole.REJECTED]
         if is_mostly_rejected and query.keys().isdisjoint(PARAMETERS):  # such as a table of all provinces
             self.role = RowRole.DATA
 
@@ -51,13 +53,15 @@ class Window:
         self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS, query, self.target.row)
         self.column_page = _page("sheet_columns", columns, COLUMNS, query, self.target.column)
         self.columns = self.column_page.slice(columns)
-        groups = [columns[at : at + COLUMNS] for at in range(0, len(columns), COLUMNS)]
+        groups = [columns[start : start + COLUMNS] for start in range(0, len(columns), COLUMNS)]
         self.column_groups = [f"{letters(group[0])}–{letters(group[-1])}" for group in groups]
         numbers = [row.number for row in self.row_page.slice(rows)]
-        self.table = self._table_at(next((one for one in numbers if one == self.target.row), min(numbers, default=0)))
+        self.table = self._table_at(
+            next((number for number in numbers if number == self.target.row), min(numbers, default=0))
+        )
         headers = self.table.header_rows[:_MOST_HEADER_ROWS] if self.table else ()
-        shown = {*numbers, *headers}
-        self.rows = [row for row in sheet.rows if row.number in shown]
+        visible_numbers = {*numbers, *headers}
+        self.rows = [row for row in sheet.rows if row.number in visible_numbers]
 
     def moved(self, changes: Query) -> Query:
         """Return the query of this window with some changes. Another sheet, role or row starts at its own page."""
@@ -73,11 +77,11 @@ class Window:
     def variants(self) -> list[TableLayout]:
         """The first table with each set of headings. Printed pages and tables side by side count as one."""
         by_header = {tuple(table.header_rows): table for table in reversed(self.tables)}
-        by_columns = {frozenset(one.key for one in table.columns.values()): table for table in by_header.values()}
+        by_columns = {frozenset(choice.key for choice in table.columns.values()): table for table in by_header.values()}
         return sorted(by_columns.values(), key=lambda table: table.range.first_row)[:_MOST_VARIANTS]
 
     def is_in_table(self, area: Area) -> bool:
-        """Tell whether a cell is in the range of a table."""
+        """Return whether a cell is in the range of a table."""
         return any(contains(table.range, area.first_row, area.first_column) for table in self.tables)
 
     def _table_at(self, row: int) -> TableLayout | None:
@@ -86,13 +90,16 @@ class Window:
 
 
 def _target(address: str, columns: list[int]) -> CellRef:
-    found = _ADDRESS.fullmatch(address.strip().upper())
-    if found is None:
+    match = _ADDRESS.fullmatch(address.strip().upper())
+    if match is None:
         return CellRef(None)
-    return CellRef(None, int(found[2] or 0) or None, next((at for at in columns if letters(at) == found[1]), None))
+    return CellRef(
+        None, int(match[2] or 0) or None, next((column for column in columns if letters(column) == match[1]), None)
+    )
 
 
 def _page(parameter: str, items: list[int], size: int, query: Mapping[str, str], target: int | None) -> Page:
+    """Return the page that the query names, or else the page that contains `target`."""
     page = offset_page(parameter, len(items), size=size, values=query)
     if target is None or parameter in query:
         return page

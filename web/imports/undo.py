@@ -45,16 +45,16 @@ _LABELS = {
 
 def confirmation_page(importer: Importer, import_id: int) -> str:
     """Render what an undo would change, or the work that prevents it."""
-    with trying() as trial:
-        stored = importer.find(trial, import_id)
+    with trying() as trial_run:
+        stored = importer.find(trial_run, import_id)
         command = undo_command(stored)
         context: dict[str, object]
         try:
-            waits, rows = needs_approval(trial, command), command.differences(trial)
+            requires_approval, rows = needs_approval(trial_run, command), command.differences(trial_run)
             page = offset_page("page", len(rows))
-            context = {"waits": waits, "page": page, "rows": translate_rows(trial, page.slice(rows))}
-            context["warnings"] = importer.undo_warnings(trial, stored)
-            context["offers_withdrawal"] = command.with_withdrawal(trial) is not None
+            context = {"waits": requires_approval, "page": page, "rows": translate_rows(trial_run, page.slice(rows))}
+            context["warnings"] = importer.undo_warnings(trial_run, stored)
+            context["offers_withdrawal"] = command.with_withdrawal(trial_run) is not None
         except ImportInUse as error:
             context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:
@@ -63,7 +63,7 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
 
 
 def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str, int]:
-    """Undo an import, or ask the second person. A second click changes nothing."""
+    """Undo an import, or request two-person approval. A second click changes nothing."""
     back = importer.url(command.import_id)
     try:
         with suppress(AlreadyUndone):
@@ -76,17 +76,17 @@ def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str
 
 
 def undo_status(read: Reading, stored: StoredImport) -> str:
-    """Return what a result page says instead of offering the undo, if anything."""
+    """Return the message that a result page shows instead of the undo button, or an empty string."""
     if stored.is_preview:
         return ""
     if stored.undo is None:
         return str(ERROR_MESSAGES[UndoUnavailable.code])
     if stored.state == ImportState.UNDONE:
-        who = parse(stored.undo)
+        undo_record = parse(stored.undo)
         name = (
-            by_command(who["operator"])
-            if who["operator"]
-            else directory().names_of(read.session, [who["by"]]).get(who["by"], who["by"])
+            by_command(undo_record["operator"])
+            if undo_record["operator"]
+            else directory().names_of(read.session, [undo_record["by"]]).get(undo_record["by"], undo_record["by"])
         )
         return str(_("Undone on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name))
     command = undo_command(stored)
@@ -106,7 +106,7 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
 
     presents(
         command,
-        title=lambda _read, one: _("Undo the import of “%(name)s”", name=one.file_name),
+        title=lambda _read, undo: _("Undo the import of “%(name)s”", name=undo.file_name),
         done=done,
         action=_l("Undo this import"),
     )

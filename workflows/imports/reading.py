@@ -69,8 +69,8 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
         if parsed.refusal is None:
             return with_offer_questions(parsed)
         attempts.append(parsed)
-    first = next((one for one in attempts if one.recalled.offered), attempts[0])
-    errors = [one.refusal for one in attempts if one.refusal]
+    first = next((failed_attempt for failed_attempt in attempts if failed_attempt.recalled.offered), attempts[0])
+    errors = [failed_attempt.refusal for failed_attempt in attempts if failed_attempt.refusal]
     return replace(first, source=reader.mask(opened, first.choices), refusal=reader.refusal(opened, errors))
 
 
@@ -85,13 +85,16 @@ def with_offer_questions(parsed: Parsed) -> Parsed:
             and choice.origin is not Origin.USER
             and earlier != choice.value
         ):
-            asked = replace(choice, options=(earlier, choice.value))
-            questions.append(Question(choice=asked, reason=REMEMBERED, facts={"text": earlier}))
+            offered_choice = replace(choice, options=(earlier, choice.value))
+            questions.append(Question(choice=offered_choice, reason=REMEMBERED, facts={"text": earlier}))
     return replace(parsed, interpretation=replace(interpretation, questions=questions))
 
 
 def _is_given(key: str, choices: Choices) -> bool:
-    """Tell whether a given choice for all sheets or subjects covers a key, which would otherwise outrank it."""
+    """Return whether the user's choice for all sheets or subjects covers a remembered key.
+
+    The more specific remembered key would otherwise override that choice.
+    """
     general = key.partition("@")[0]
     return general in choices or general.partition(":")[0] in choices
 

@@ -1,8 +1,8 @@
 """Remembers an office's choices for its next file with the same headings.
 
-A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
-two files of one form, such as the area or the unit of money, is only offered. So is a column's year, unless
-the headings are exactly the same, and a subject that the title does not name.
+A choice that describes the form is applied, unless the new file contradicts it. A choice that can differ between two
+files of one form, such as the area or the unit of money, is only offered. A column's year is also only offered, unless
+the headings are exactly the same, and so is a subject that the title does not name.
 """
 
 from __future__ import annotations
@@ -54,20 +54,20 @@ def remember(
     now: dt.datetime,
     import_id: int | None = None,
 ) -> None:
-    """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
+    """Store the user's choices for a file's layouts, replacing those that were remembered before."""
     layouts = header_layouts(opened, interpretation)
     values: dict[tuple[str, str, str], set[str]] = {}
-    for choice in (one for one in interpretation.choices if one.origin is Origin.USER):
+    for choice in (candidate for candidate in interpretation.choices if candidate.origin is Origin.USER):
         for key, heading, value in _entries(choice, opened, layouts):
             values.setdefault((key, choice.aspect.value, heading), set()).add(value)
-    for choice in interpretation.choices:  # Tables with one title and different subjects teach nothing about it.
+    for choice in interpretation.choices:  # A title that has several subjects is not remembered.
         if choice.aspect is Aspect.SUBJECT and choice.basis:
             values.get((_title_key(choice), choice.aspect.value, ""), set()).add(choice.value)
-    taught_by = {
+    original_import_ids = {
         (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
     }
-    own = delete(RememberedChoice).filter_by(office=office, kind=kind)
-    session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts) | _title_keys(interpretation))))
+    delete_for_office = delete(RememberedChoice).filter_by(office=office, kind=kind)
+    session.execute(delete_for_office.where(RememberedChoice.layout.in_(_keys(layouts) | _title_keys(interpretation))))
     shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
     rows = [
         {
@@ -75,7 +75,7 @@ def remember(
             "aspect": aspect,
             "heading": heading,
             "value": value,
-            "import_id": taught_by.get((key, aspect, heading, value), import_id),
+            "import_id": original_import_ids.get((key, aspect, heading, value), import_id),
             **shared,
         }
         for (key, aspect, heading), chosen in sorted(values.items())
@@ -93,7 +93,9 @@ def forget(session: Session, office: str, kind: str, opened: Opened, interpretat
     headers = _headers(_stored(session, office, kind), opened)
     keys = _keys(layouts) | _title_keys(interpretation)
     same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
-    same_heading = RememberedChoice.heading.in_({key for one in layouts.values() for key in one.headings.values()})
+    same_heading = RememberedChoice.heading.in_(
+        {key for layout in layouts.values() for key in layout.headings.values()}
+    )
     matches = same_layout | (same_heading & (RememberedChoice.layout == _ANY_LAYOUT))
     session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
 
@@ -109,32 +111,32 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
         choice_key(Aspect.HEADER_ROWS, sheet=sheet): _span(first, int(row.value))
         for sheet, (first, row) in headers.items()
     }
-    headed = interpret(applied) if applied else current
-    layouts = header_layouts(opened, headed)
-    columns, is_safe = _columns(rows, layouts, headed)
+    with_headers = interpret(applied) if applied else current
+    layouts = header_layouts(opened, with_headers)
+    columns, is_safe = _columns(rows, layouts, with_headers)
     applied |= columns
-    data = (at for at, role in current.roles.items() if role is RowRole.DATA and at.sheet in headers)
-    drops_rows = any(at.row < headers[at.sheet][0] for at in data)
+    data_rows = (place for place, role in current.roles.items() if role is RowRole.DATA and place.sheet in headers)
+    drops_rows = any(place.row < headers[place.sheet][0] for place in data_rows)
     if applied:
         if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
             return Recalled(offered=applied)
         current = trial
     for aspect in (*_APPLIED, None):
-        found = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
-        if not found:
+        remembered = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
+        if not remembered:
             continue
-        choices = applied | {key: row.value for key, row in found.items()}
+        choices = applied | {key: row.value for key, row in remembered.items()}
         trial = interpret(choices)
         if not _is_worse(trial, current):
             applied, current = choices, trial
     titled = _title_corrections(rows, current)
     offered = {choice.key: row.value for choice, row in titled if _is_other_subject(choice, row.value)}
     for aspect in _OFFERED:
-        found = _settings(aspect, rows, layouts, current)
-        choices = {key: row.value for key, row in found.items()}
-        if found and aspect is Aspect.MONEY_UNIT:
+        remembered = _settings(aspect, rows, layouts, current)
+        choices = {key: row.value for key, row in remembered.items()}
+        if remembered and aspect is Aspect.MONEY_UNIT:
             trial = interpret(applied | choices)
-            if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in found.values()):
+            if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in remembered.values()):
                 continue
         offered |= choices
     return Recalled(applied, offered)
@@ -150,7 +152,7 @@ def _keys(layouts: _Layouts) -> set[str]:
 
 
 def _title_key(choice: Choice) -> str:
-    """Tables about different subjects share their headings, so their title identifies them."""
+    """Return a key based on a table's title, because tables on different subjects share their headings."""
     return hashlib.sha256(f"{choice.aspect}|{canonical(choice.basis)}".encode()).hexdigest()
 
 
@@ -163,10 +165,11 @@ def _title_corrections(
 ) -> list[tuple[Choice, RememberedChoice]]:
     """Return the corrections that were made to tables with the same titles."""
     known = {row.layout: row for row in rows}
-    return [(one, known[key]) for one in current.choices if one.basis and (key := _title_key(one)) in known]
+    return [(choice, known[key]) for choice in current.choices if choice.basis and (key := _title_key(choice)) in known]
 
 
 def _sure_corrections(rows: Sequence[RememberedChoice], current: Interpretation) -> dict[str, RememberedChoice]:
+    """Return the corrections by title that can be applied without confirmation."""
     titled = _title_corrections(rows, current)
     return {choice.key: row for choice, row in titled if not _is_other_subject(choice, row.value)}
 
@@ -192,7 +195,7 @@ def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tupl
         heading = layout.headings.get(choice.subject) if choice.subject else ""
         heading = choice.subject if choice.aspect is Aspect.UNIT and choice.subject.startswith(NONE) else heading
         if choice.aspect is Aspect.HEADER_ROWS and (numbers := parse_rows(choice.value)):
-            sheet = next(one for one in opened.sheets if one.name == choice.sheet)
+            sheet = next(candidate for candidate in opened.sheets if candidate.name == choice.sheet)
             if text := header_candidates(sheet, len(numbers)).get(numbers[0]):
                 yield layout.key, text, str(len(numbers))
         elif heading is not None and choice.aspect in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
@@ -204,13 +207,13 @@ def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tupl
 def _headers(rows: Sequence[RememberedChoice], opened: Opened) -> dict[str | None, tuple[int, RememberedChoice]]:
     """Return the sheets that have a remembered header, each with the row where it begins. The latest one wins."""
     headers = [row for row in rows if row.aspect == Aspect.HEADER_ROWS]
-    found = {}
+    headers_by_sheet = {}
     for sheet in opened.sheets:
         blocks = {height: header_candidates(sheet, int(height)) for height in {row.value for row in headers}}
         matches = ((first, row) for row in headers for first, text in blocks[row.value].items() if text == row.heading)
         if match := next(matches, None):
-            found[sheet.name] = match
-    return found
+            headers_by_sheet[sheet.name] = match
+    return headers_by_sheet
 
 
 def _span(first: int, height: int) -> str:
@@ -243,11 +246,11 @@ def _columns(
 def _settings(
     aspect: Aspect, rows: Sequence[RememberedChoice], layouts: _Layouts, current: Interpretation
 ) -> dict[str, RememberedChoice]:
-    """Return what is remembered for the choices of one aspect that the file leaves open."""
+    """Return the remembered values for the choices of one aspect that the file leaves open."""
     known = {(row.layout, row.heading): row for row in rows if row.aspect == aspect}
     # No cell states where a record starts; the reader only infers it from one.
     origins = (Origin.ASSUMED, Origin.FILE) if aspect is Aspect.RECORD_START else (Origin.ASSUMED,)
-    found = {}
+    remembered = {}
     for choice in current.choices:
         if choice.aspect is aspect and choice.origin in origins and not choice.basis:
             matches = {
@@ -255,29 +258,33 @@ def _settings(
                 for layout in _layouts_of(choice.sheet, layouts)
             }
             if len(matches) == 1 and (row := matches.pop()) is not None:
-                found[choice.key] = row
-    return found
+                remembered[choice.key] = row
+    return remembered
 
 
 def _layouts_of(sheet: str | None, layouts: _Layouts) -> list[HeaderLayout]:
-    """A choice without a sheet applies to every sheet."""
+    """Return the layouts that a choice applies to. A choice without a sheet applies to all of them."""
     if sheet is None:
         return list(layouts.values())
     return [layouts[sheet]] if sheet in layouts else []
 
 
 def _is_worse(trial: Interpretation, before: Interpretation) -> bool:
-    """Whether a trial reads nothing, or no longer matches a figure of the file that matched before."""
+    """Return whether a trial reads nothing, or fails a check that passed before."""
     matched = {check.source for check in trial.checks if check.agrees}
     return not trial.outcome.count or any(check.agrees and check.source not in matched for check in before.checks)
 
 
 def _magnitude(interpretation: Interpretation) -> int | None:
+    """Return the order of magnitude of the average amount per record."""
     outcome = interpretation.outcome
     return (outcome.baht / outcome.count).adjusted() if outcome.baht and outcome.count else None
 
 
 def _has_similar_amounts(trial: Interpretation, row: RememberedChoice) -> bool:
-    """Units differ by three powers of ten, so amounts in another unit are far from those of the last file."""
+    """Return whether the amounts have about the same magnitude as those of the last file.
+
+    Units differ by three powers of ten, so amounts in another unit would be far off.
+    """
     magnitude = _magnitude(trial)
     return magnitude is not None and row.magnitude is not None and abs(magnitude - row.magnitude) <= 1

@@ -46,7 +46,7 @@ class Parsed:
     sha256: str | None = None
     recalled: Recalled = field(default_factory=Recalled)
     refusal: FileUnreadable | None = None
-    """Why no table was recognised."""
+    """The error that explains why no table was recognised."""
 
 
 def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
@@ -86,7 +86,7 @@ def find_import(
 def recent_imports(
     session: Session, kind: ImportKind, scope: str, *, by: str | None = None, offset: int = 0
 ) -> Sequence[StoredImport]:
-    """Return one page of the imports that changed last, of everybody or of one person."""
+    """Return one page of imports, most recently changed first. `by` limits them to one person's."""
     query = _imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
     return session.scalars(query.offset(offset).limit(RECENT)).all()
 
@@ -111,9 +111,9 @@ def identical_import(session: Session, stored: StoredImport, *, by: str | None =
 
 
 def later_imports(session: Session, stored: StoredImport) -> Sequence[StoredImport]:
-    """Return the imports into the same target that were applied after one and are still in effect."""
-    at = StoredImport.applied_at
-    is_later = (at > stored.applied_at) | ((at == stored.applied_at) & (StoredImport.id > stored.id))
+    """Return the imports into the same target that were applied after `stored` and are still in effect."""
+    applied_at = StoredImport.applied_at
+    is_later = (applied_at > stored.applied_at) | ((applied_at == stored.applied_at) & (StoredImport.id > stored.id))
     return session.scalars(
         _imports(stored.kind, stored.scope).filter_by(state=ImportState.APPLIED.value).where(is_later)
     ).all()
@@ -172,7 +172,7 @@ def options_of(stored: StoredImport) -> dict[str, Any]:
 
 
 def outcome_of(stored: StoredImport) -> dict[str, Any]:
-    """Return what an import has done."""
+    """Return the stored result of an applied import."""
     return dict(json.loads(stored.outcome or "{}"))
 
 

@@ -1,4 +1,7 @@
-"""What an import records so that it can be undone, and why an undo is refused. Each area has its own undo commands."""
+"""The records that an import keeps for its undo, and the errors that prevent an undo.
+
+Each area has its own undo commands.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 UNDO_REASON: Final = "ยกเลิกการนำเข้าไฟล์"
-"""The reason in the history of whatever an undo changes. Later staff imports recognise undone rows by it."""
+"""The reason that is logged for each change of an undo. Later staff imports recognise undone rows by it."""
 _MOST_NAMED: Final = 20
 
 
@@ -65,12 +68,12 @@ class WrittenRow:
     table: str
     key: Any
     before: Mapping[str, Any]  # the changed columns; empty for a new row
-    digest: str  # of the imported values, to detect later edits
+    digest: str  # A hash of the imported values, to detect later edits.
 
 
 @dataclass(frozen=True, slots=True)
 class StaffRecord:
-    """What a staff list changed in the register."""
+    """The changes that a staff list made to the register."""
 
     rows: Sequence[WrittenRow]
     without_account: Sequence[str]  # people with a new record or email address who had never signed in
@@ -136,10 +139,10 @@ class UndoUnavailable(DomainError):
 
 def require_unused(dependencies: Iterable[Dependency]) -> None:
     """Raise `ImportInUse` if there is any dependency."""
-    if found := list(dict.fromkeys(dependencies)):
-        named = "; ".join(f"{one.name} ({one.use})" for one in found[:_MOST_NAMED])
-        error = ImportInUse(f"Expected an import on which no later work depends, but found: {named}.")
-        error.dependencies, error.count = found[:_MOST_NAMED], len(found)
+    if distinct := list(dict.fromkeys(dependencies)):
+        description = "; ".join(f"{dependency.name} ({dependency.use})" for dependency in distinct[:_MOST_NAMED])
+        error = ImportInUse(f"Expected an import on which no later work depends, but found: {description}.")
+        error.dependencies, error.count = distinct[:_MOST_NAMED], len(distinct)
         raise error
 
 

@@ -1,4 +1,4 @@
-"""What people do not see of a list, and columns with numbers of persons, which nobody takes over."""
+"""Finds the hidden content of a file, and the columns of personal numbers that are never imported."""
 
 from __future__ import annotations
 
@@ -15,30 +15,33 @@ _MOST_OF: Final = 0.5
 
 
 def columns_left_out(table: Table, figures: Collection[int] = ()) -> tuple[set[int], list[Finding]]:
-    """Return the columns that are not taken over, by their headings or by what stands in them, and what to tell.
+    """Return the columns that are skipped because they are hidden or personal, and findings about them.
 
-    Those of `figures` hold no numbers of persons, even if they count telephones.
+    A column of personal numbers is recognised by its heading or its cells. The columns in `figures` hold statistics and
+    are never treated as personal, even if they count telephones.
     """
     sheet, texts = table.sheet, _columns(table, {*figures}.difference(table.sheet.hidden_columns))
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
-    taken = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
-    personal = {
-        at: _kind(headings.get(at, ""), texts[at], is_taken=at in taken) for at in sorted(texts) if at not in figures
+    imported = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
+    personal_kinds = {
+        index: _kind(headings.get(index, ""), texts[index], is_taken=index in imported)
+        for index in sorted(texts)
+        if index not in figures
     }
     hidden = sorted(texts.keys() & set(sheet.hidden_columns))
     findings = [
         *(
-            Finding(code=Code.PERSONAL_DATA, sheet=sheet.name, column=letters(at), kind=kind)
-            for at, kind in personal.items()
+            Finding(code=Code.PERSONAL_DATA, sheet=sheet.name, column=letters(index), kind=kind)
+            for index, kind in personal_kinds.items()
             if kind is not None
         ),
-        *(Finding(code=Code.HIDDEN, sheet=sheet.name, column=letters(at)) for at in hidden),
+        *(Finding(code=Code.HIDDEN, sheet=sheet.name, column=letters(index)) for index in hidden),
     ]
-    return {*hidden, *(at for at, kind in personal.items() if kind is not None)}, findings
+    return {*hidden, *(index for index, kind in personal_kinds.items() if kind is not None)}, findings
 
 
 def _kind(heading: str, texts: Sequence[str], *, is_taken: bool) -> Kind | None:
-    """Return which numbers of persons a column holds."""
+    """Return the kind of personal number that a column holds, or None."""
     kind = kind_of_heading(heading)
     if kind is not None:
         return kind if any(any(map(str.isdigit, text)) or find_number(text) for text in texts) else None
@@ -47,27 +50,27 @@ def _kind(heading: str, texts: Sequence[str], *, is_taken: bool) -> Kind | None:
 
 
 def row_findings(table: Table) -> Iterator[Finding]:
-    """Yield that rows of a list are hidden, as a filter leaves them: they are read all the same."""
+    """Yield a finding if a table has hidden rows, for example after filtering. Such rows are still read."""
     hidden = [str(row.number) for row in table.rows if row.number in table.sheet.hidden_rows]
     if hidden:
         yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=listed(hidden))
 
 
 def file_findings(opened: Opened) -> list[Finding]:
-    """Return what a file holds that is not read: hidden sheets, and formulas that were saved without their values."""
+    """Return findings for content that is not read: hidden sheets and formulas saved without values."""
     findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     for sheet in opened.sheets:
-        if cells := [(row, at) for row, at in sheet.uncomputed if at not in sheet.hidden_columns]:
-            named = listed([f"{letters(at)}{row}" for row, at in cells])
-            findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, cells[0][0]), text=named))
+        if cells := [(row, column) for row, column in sheet.uncomputed if column not in sheet.hidden_columns]:
+            addresses = listed([f"{letters(column)}{row}" for row, column in cells])
+            findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, cells[0][0]), text=addresses))
     return findings
 
 
 def _columns(table: Table, skipped: Collection[int]) -> dict[int, list[str]]:
-    """Return the texts of the other columns that have any."""
-    found: dict[int, list[str]] = {}
+    """Return the non-empty texts of each column that is not in `skipped`."""
+    texts: dict[int, list[str]] = {}
     for row in table.rows:
-        for at, value in enumerate(row.values):
-            if value is not None and at not in skipped and (text := shown(value).strip()):
-                found.setdefault(at, []).append(text)
-    return found
+        for column, value in enumerate(row.values):
+            if value is not None and column not in skipped and (text := shown(value).strip()):
+                texts.setdefault(column, []).append(text)
+    return texts

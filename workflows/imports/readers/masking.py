@@ -18,7 +18,8 @@ from workflows.imports.readers.tables import Table, plain_heading
 
 HIDDEN: Final = "[ซ่อน]"
 _LONGEST_HEADING: Final = 60
-_FRACTION: Final = re.compile(r"-?(?:0|[1-9]\d*)\.\d*[1-9]")  # A long one can look like an ID number.
+# A long decimal fraction can look like an ID number.
+_FRACTION: Final = re.compile(r"-?(?:0|[1-9]\d*)\.\d*[1-9]")
 _FEWEST_DIGITS: Final = 4  # A count of people in a total row is not a phone number.
 
 CellMask = Callable[[Row, int, str], str | None]
@@ -28,65 +29,69 @@ CellMask = Callable[[Row, int, str], str | None]
 def mask_cells(opened: Opened) -> Opened:
     """Mask a file that does not list people. Its headings are ignored, because a column may count telephones."""
 
-    def masked(sheet: Sheet) -> Sheet:
-        def text_of(_row: Row, at: int, text: str) -> str:
-            return "-" if at in sheet.hidden_columns else _masked(text, None, is_hidden=False)
+    def mask_rows(sheet: Sheet) -> Sheet:
+        def mask_cell(_row: Row, index: int, text: str) -> str:
+            return "-" if index in sheet.hidden_columns else _masked(text, None, is_hidden=False)
 
-        return replace(sheet, rows=[_masked_row(row, text_of) for row in sheet.rows])
+        return replace(sheet, rows=[_masked_row(row, mask_cell) for row in sheet.rows])
 
-    return replace(opened, sheets=[*map(masked, opened.sheets)])
+    return replace(opened, sheets=[*map(mask_rows, opened.sheets)])
 
 
-def mask_sheet(sheet: Sheet, tables: Sequence[Table], special: CellMask | None = None) -> Sheet:
+def mask_sheet(sheet: Sheet, tables: Sequence[Table], custom_mask: CellMask | None = None) -> Sheet:
     """Mask hidden columns, the columns below a phone or ID heading, and such numbers in any other cell."""
     header_rows = {number for table in tables for number in table.header_rows}
 
-    def text_of(columns: Mapping[int, str], row: Row, at: int, text: str) -> str:
-        if special and (masked := special(row, at, text)) is not None:
+    def mask_cell(columns: Mapping[int, str], row: Row, index: int, text: str) -> str:
+        if custom_mask and (masked := custom_mask(row, index, text)) is not None:
             return masked
-        return _masked(text, columns.get(at), is_hidden=at in sheet.hidden_columns and row.number not in header_rows)
+        return _masked(
+            text, columns.get(index), is_hidden=index in sheet.hidden_columns and row.number not in header_rows
+        )
 
-    rows = [_masked_row(row, partial(text_of, columns)) for row, columns in _number_columns(sheet, header_rows)]
+    rows = [_masked_row(row, partial(mask_cell, columns)) for row, columns in _number_columns(sheet, header_rows)]
     return replace(sheet, rows=rows)
 
 
 def hidden_text(text: str) -> str:
     """Return the placeholder for a cell of which nothing is stored."""
     masked = mask_numbers(text)
-    return next((one for one in PLACEHOLDERS.values() if one in masked), HIDDEN)
+    return next((placeholder for placeholder in PLACEHOLDERS.values() if placeholder in masked), HIDDEN)
 
 
 def _masked_row(row: Row, mask: Callable[[Row, int, str], str]) -> Row:
     values: list[Value] = list(row.values)
-    for at, value in enumerate(values):
-        if (text := shown(value).strip()) and (masked := mask(row, at, text)) != text:
-            values[at] = masked
+    for index, value in enumerate(values):
+        if (text := shown(value).strip()) and (masked := mask(row, index, text)) != text:
+            values[index] = masked
     return Row(row.number, values)
 
 
 def without_chosen_numbers(table: Table) -> Table:
-    """Ignore a user's choice to import a column of phone or ID numbers. An email address can be taken from one."""
-    picked = {one.at for one in table.columns if one.is_chosen and one.field != "email"}
+    """Ignore a user's choice to import a column of phone or ID numbers, except as email addresses."""
+    picked = {column.at for column in table.columns if column.is_chosen and column.field != "email"}
 
-    def without(columns: set[int]) -> Table:
-        return replace(table, columns=[replace(one, field=None) if one.at in columns else one for one in table.columns])
+    def unmap(columns: set[int]) -> Table:
+        return replace(
+            table, columns=[replace(column, field=None) if column.at in columns else column for column in table.columns]
+        )
 
-    return without(picked & columns_left_out(without(picked))[0]) if picked else table
+    return unmap(picked & columns_left_out(unmap(picked))[0]) if picked else table
 
 
 def _number_columns(sheet: Sheet, header_rows: set[int]) -> Iterator[tuple[Row, Mapping[int, str]]]:
     """Yield each row with the placeholders of its columns. Above the first known table, any row can hold headings."""
     columns: dict[int, str] = {}
-    first = min(header_rows, default=None)
+    first_header_row = min(header_rows, default=None)
     for row in sheet.rows:
         if row.number in header_rows and row.number - 1 not in header_rows:
             columns = {}
         yield row, columns
-        if first is None or row.number < first or row.number in header_rows:
-            for at, text in enumerate(map(shown, row.values)):
+        if first_header_row is None or row.number < first_header_row or row.number in header_rows:
+            for index, text in enumerate(map(shown, row.values)):
                 is_heading = row.number in header_rows or (len(text) <= _LONGEST_HEADING and not _has_number(text))
                 if is_heading and "[" not in text[:1] and (kind := kind_of_heading(plain_heading(text))):
-                    columns[at] = PLACEHOLDERS[kind]
+                    columns[index] = PLACEHOLDERS[kind]
 
 
 def _has_number(text: str) -> bool:

@@ -1,4 +1,4 @@
-"""Recognises a header that a further printed page repeats, also if some of its cells or rows are left blank."""
+"""Recognises a header that is repeated on later printed pages, even with some cells or rows blank."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from workflows.imports.readers.sheets import Row, Value, shown
 
 _IGNORED: Final = re.compile(r"\s|\(ต่อ\)")
 _MIN_CELLS: Final = 3
-_LONGEST: Final = 200  # characters of a heading
+_LONGEST: Final = 200
 
 
 class RepeatedHeader:
@@ -20,53 +20,59 @@ class RepeatedHeader:
     def __init__(self, rows: Sequence[Row], header: range) -> None:
         self._rows, self._header = rows, header
         self._cells = {cell for index in header for cell in heading_cells(rows[index])}
-        self._has_numbers = {at for at, key in self._cells if not any(map(str.isalpha, key))}
+        self._has_numbers = {column for column, key in self._cells if not any(map(str.isalpha, key))}
 
     def partial_from(self, starts: range, fields: Sequence[Collection[str]]) -> range | None:
-        """Return the first repetition that lacks some cells. `fields` are those that each row of the sheet names."""
+        """Return the first repetition that lacks some cells.
+
+        `fields` lists, for each row of the sheet, the fields whose headings appear in that row.
+        """
         for start in starts:
-            run = self._run(start)
-            if run and len({cell for index in run for cell in heading_cells(self._rows[index])}) < len(self._cells):
-                is_whole = len(run) >= len(self._header)
-                if is_whole or not (len(fields[start - 1]) > 1 or self._adds_headings(run.stop, fields)):
-                    return run
+            repetition = self._run(start)
+            if repetition and len({cell for index in repetition for cell in heading_cells(self._rows[index])}) < len(
+                self._cells
+            ):
+                is_whole = len(repetition) >= len(self._header)
+                if is_whole or not (len(fields[start - 1]) > 1 or self._adds_headings(repetition.stop, fields)):
+                    return repetition
         return None
 
     def rows_below(self) -> Iterator[Row]:
         """Yield the rows of all repetitions."""
         index = self._header.stop
         while self._cells and index < len(self._rows):
-            run = self._run(index)
-            yield from (self._rows[at] for at in run)
-            index += len(run) or 1
+            repetition = self._run(index)
+            yield from (self._rows[row_index] for row_index in repetition)
+            index += len(repetition) or 1
 
     def _run(self, start: int) -> range:
+        """Return the indexes of the rows from `start` that repeat the header. The range may be empty."""
         end, limit = start, min(start + len(self._header), len(self._rows))
         while end < limit and self._repeats(self._rows[end]):
             end += 1
         if end == start:
             return range(0)
-        keys = [key for index in range(start, end) for _at, key in heading_cells(self._rows[index])]
+        keys = [key for index in range(start, end) for _column, key in heading_cells(self._rows[index])]
         is_enough = len(keys) >= max(2, min(_MIN_CELLS, len(self._cells) - 1))
         return range(start, end if is_enough and any(map(str.isalpha, "".join(keys))) else start)
 
     def _repeats(self, row: Row) -> bool:
-        first = next((at for at, value in enumerate(row.values) if value is not None), 0)
-        if not row.values or (not isinstance(row.values[first], str) and first not in self._has_numbers):
+        first_column = next((column for column, value in enumerate(row.values) if value is not None), 0)
+        if not row.values or (not isinstance(row.values[first_column], str) and first_column not in self._has_numbers):
             return False
         return all(cell in self._cells for cell in heading_cells(row))
 
     def _adds_headings(self, index: int, fields: Sequence[Collection[str]]) -> bool:
-        """Tell whether a row continues a header in other words, such as other years or another unit."""
+        """Return whether a row continues a header with different headings, such as other years or units."""
         if index >= len(self._rows):
             return False
-        keys = [key for _at, key in heading_cells(self._rows[index])]
+        keys = [key for _column, key in heading_cells(self._rows[index])]
         return len(fields[index]) > 1 or (len(keys) == 1 and bool(fields[index])) or all("บาท" in key for key in keys)
 
 
 def heading_cells(row: Row) -> Iterator[tuple[int, str]]:
     """Yield the filled cells of a row by column, in the form in which a page header is compared with the first."""
-    return ((at, key) for at, value in enumerate(row.values) if value is not None and (key := _key(value)))
+    return ((column, key) for column, value in enumerate(row.values) if value is not None and (key := _key(value)))
 
 
 def _key(value: Value) -> str:

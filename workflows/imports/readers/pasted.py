@@ -1,4 +1,4 @@
-"""What is pasted beside rows that are there: lines of Excel, Word or a mail, found by the names of rows or in order."""
+"""Matches lines pasted from Excel, Word or an email to existing rows, by name or by order."""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ from workflows.imports.readers.formats.quoting import Splitter, without_text_pre
 from workflows.imports.readers.sheets import shown
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
-_BETWEEN: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")  # no vowel or tone, which are no letters to Python
+# Listed explicitly, because Python does not count Thai vowel and tone marks as letters.
+_BETWEEN: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")
 _BEFORE_A_NUMBER: Final = re.compile(r"\D+")
-_SHORTEST: Final = 6  # letters of a name of which another one may be a part
+_SHORTEST: Final = 6  # A shorter name must match exactly.
 _TOTAL: Final = re.compile(
     r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด)?|ยอดรวม|total)[\s:/]*(?:จำนวน\s*)?"
     r"(?:\d[\d,.]*+\s*+(?:ข้อ|คน|รายการ|ราย|ท่าน|เรื่อง|ความเห็น|หน่วยงาน|แห่ง|โครงการ|บาท)?\s*+)++",
@@ -26,33 +27,33 @@ _TOTAL: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One line as it was pasted: counted from 1, and its cells."""
+    """One pasted line, with its number (from 1) and its normalised cells."""
 
     number: int
     cells: Sequence[str]
-    written: Sequence[str] = ()  # the same with their line breaks and their digits
+    written: Sequence[str] = ()  # The cells with their original line breaks and digits.
 
     @property
     def text(self) -> str:
-        """The line as people read it."""
+        """The non-empty cells, joined by spaces."""
         return " ".join(cell for cell in self.cells if cell)
 
     @property
     def is_total(self) -> bool:
-        """Whether it only counts the lines above it: รวม 5 ข้อ."""
+        """Whether the line is only a total of the lines above it, such as รวม 5 ข้อ."""
         return _TOTAL.fullmatch(self.text) is not None
 
 
 @dataclass(frozen=True, slots=True)
 class Placed:
-    """Which line belongs to which row, by its index; `left` are those that belong to none."""
+    """The pasted line for each row index, and the lines that match no row."""
 
     rows: Mapping[int, Line]
     left: Sequence[Line]
 
 
 def read_lines(text: str) -> list[Line]:
-    """Return the lines of a pasted table, without empty ones before and after it."""
+    """Return the lines of a pasted table, without leading and trailing empty lines."""
     lines = [
         Line(number, [canonical(cell) for cell in cells], [mended(cell).strip() for cell in cells])
         for number, cells in enumerate(_records(text), 1)
@@ -64,82 +65,87 @@ def read_lines(text: str) -> list[Line]:
 
 
 def place(lines: Sequence[Line], names: Sequence[str]) -> Placed:
-    """Find the row of each line: by its name where lines have them, else in order; an empty line leaves its row alone.
+    """Match each line to a row: by name if the lines have names, otherwise by order.
 
-    Where there are as many lines as rows, and no name says otherwise, the order tells: people word steps their own way.
+    An empty line leaves its row unchanged. If there are as many lines as rows and no name contradicts their order, the
+    order decides, because people word the names of steps differently.
     """
-    bare = [plain(name) for name in names]
-    named = {line.number: _named(line, bare) for line in lines}
-    if lines and not _has_number(lines[0]) and named[lines[0].number] is None and len(lines) > 1:
-        lines = lines[1:]  # the headings of its columns
-    known = {index: named[line.number] for index, line in enumerate(lines) if named[line.number] is not None}
-    in_order = all(index == row for index, row in known.items()) and len(lines) == len(names)
-    if not known and not in_order:
+    plain_names = [plain(name) for name in names]
+    row_by_number = {line.number: _named(line, plain_names) for line in lines}
+    if lines and not _has_number(lines[0]) and row_by_number[lines[0].number] is None and len(lines) > 1:
+        lines = lines[1:]  # Skip the column headings.
+    row_by_index = {
+        index: row_by_number[line.number] for index, line in enumerate(lines) if row_by_number[line.number] is not None
+    }
+    in_order = all(index == row for index, row in row_by_index.items()) and len(lines) == len(names)
+    if not row_by_index and not in_order:
         lines = [line for line in lines if line.text]
     rows: dict[int, Line] = {}
-    left: list[Line] = []
+    unmatched: list[Line] = []
     for index, line in enumerate(lines):
-        row = index if in_order or not known else named[line.number]
+        row = index if in_order or not row_by_index else row_by_number[line.number]
         if row is None or row >= len(names) or row in rows:
-            left.append(line)
+            unmatched.append(line)
         else:
             rows[row] = line
     return Placed(
         {row: line for row, line in rows.items() if line.text},
-        [line for line in left if line.text],
+        [line for line in unmatched if line.text],
     )
 
 
 def row_named(cells: Sequence[str], names: Sequence[str]) -> int | None:
-    """Return the row that one of some cells names: by its name, its beginning, or with a title before it."""
-    bare = [plain(name) for name in names]
-    said = [word for cell in cells if (word := plain(cell))]
-    same = next((bare.index(word) for word in said if word in bare), None)
-    if same is not None:
-        return same
-    for word in reversed(said):
-        alike = [row for row, name in enumerate(bare) if name.startswith(word) or word.endswith(name)]
-        if len(alike) == 1 and _is_name(word, bare[alike[0]]):
-            return alike[0]
+    """Return the row that a cell names: in full, by the start of its name, or after a personal title."""
+    plain_names = [plain(name) for name in names]
+    candidates = [word for cell in cells if (word := plain(cell))]
+    exact_row = next((plain_names.index(word) for word in candidates if word in plain_names), None)
+    if exact_row is not None:
+        return exact_row
+    for word in reversed(candidates):
+        similar_rows = [row for row, name in enumerate(plain_names) if name.startswith(word) or word.endswith(name)]
+        if len(similar_rows) == 1 and _is_name(word, plain_names[similar_rows[0]]):
+            return similar_rows[0]
     return None
 
 
 def row_holding(cells: Sequence[str], names: Sequence[str]) -> int | None:
-    """Return the only row of whose name a cell is a part, as เกษตรจังหวัด is of its office's."""
-    bare = [plain(name) for name in names]
-    said = (word for cell in cells if len(word := plain(cell)) >= _SHORTEST)
-    holding = ([row for row, name in enumerate(bare) if word in name] for word in said)
-    found = {rows[0] for rows in holding if len(rows) == 1}
-    return found.pop() if len(found) == 1 else None
+    """Return the only row whose name contains a cell's text, as an office's name contains เกษตรจังหวัด."""
+    plain_names = [plain(name) for name in names]
+    candidates = (word for cell in cells if len(word := plain(cell)) >= _SHORTEST)
+    rows_per_candidate = ([row for row, name in enumerate(plain_names) if word in name] for word in candidates)
+    matching_rows = {rows[0] for rows in rows_per_candidate if len(rows) == 1}
+    return matching_rows.pop() if len(matching_rows) == 1 else None
 
 
 def without_name(line: Line, name: str) -> list[str]:
-    """Return the cells of a line without the name of its row, behind which a date may stand in the same cell."""
-    found = []
+    """Return the cells of a line without the row's name. Text after the name, such as a date, is kept."""
+    remaining = []
     for cell in filter(None, line.cells):
-        own = [part for part in _parts(cell) if _is_name(plain(part), plain(name))]
+        name_parts = [part for part in _parts(cell) if _is_name(plain(part), plain(name))]
         if plain(cell) != plain(name):
-            found.append(cell.removeprefix(own[-1]).strip() if own else cell)
-    return [cell for cell in found if cell]
+            remaining.append(cell.removeprefix(name_parts[-1]).strip() if name_parts else cell)
+    return [cell for cell in remaining if cell]
 
 
 def _records(text: str) -> Iterator[list[str]]:
     """Yield the cells of each line, with ditto marks resolved."""
     dittos = Dittos()
     for cells in Splitter(text, "\t").records():
-        yield [shown(dittos.resolve(at, without_text_prefix(cell), words=False)) for at, cell in enumerate(cells)]
+        yield [
+            shown(dittos.resolve(column, without_text_prefix(cell), words=False)) for column, cell in enumerate(cells)
+        ]
 
 
 def _named(line: Line, names: Sequence[str]) -> int | None:
-    """Return the row that a line names: by just its name, else by words that fit the name of no other row."""
-    said = [word for cell in line.cells for part in _parts(cell) if (word := plain(part))]
-    for word in said:
+    """Return the row that a line names, by an exact match or else by an unambiguous partial match."""
+    candidates = [word for cell in line.cells for part in _parts(cell) if (word := plain(part))]
+    for word in candidates:
         if word in names:
             return names.index(word)
-    for word in said:
-        alike = [index for index, name in enumerate(names) if _is_name(word, name)]
-        if len(alike) == 1:
-            return alike[0]
+    for word in candidates:
+        similar_rows = [index for index, name in enumerate(names) if _is_name(word, name)]
+        if len(similar_rows) == 1:
+            return similar_rows[0]
     return None
 
 
@@ -148,20 +154,23 @@ def _is_name(word: str, name: str) -> bool:
 
 
 def _parts(cell: str) -> list[str]:
-    """Return what may be a name in a cell: all of it, and what stands before a number, with how the row is counted."""
-    counted = _NUMBERING.match(cell)
-    start = counted.end() if counted else 0
-    before = _BEFORE_A_NUMBER.match(cell, start)
-    return [cell, *([cell[: before.end()]] if before else [])]
+    """Return the possible names in a cell: the whole text, and the text before the first number.
+
+    A running number at the start stays part of the name.
+    """
+    numbering = _NUMBERING.match(cell)
+    start = numbering.end() if numbering else 0
+    leading_text = _BEFORE_A_NUMBER.match(cell, start)
+    return [cell, *([cell[: leading_text.end()]] if leading_text else [])]
 
 
 def counts(cell: str) -> bool:
-    """Tell whether a cell is nothing but the number of its line."""
+    """Return whether a cell holds only a running number."""
     return cell.strip("().").isdecimal()
 
 
 def plain(text: str) -> str:
-    """Return a name as it is compared: without its number, spaces and punctuation."""
+    """Normalise a name for comparison by removing its numbering, spaces and punctuation."""
     return _BETWEEN.sub("", _NUMBERING.sub("", canonical(text))).lower()
 
 

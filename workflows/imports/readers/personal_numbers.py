@@ -1,4 +1,4 @@
-"""Numbers of persons in lists: of identity cards and telephones, which nobody takes over or publishes unasked."""
+"""Finds and masks ID card and phone numbers, so that they are not imported or published by accident."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from workflows.core.personal_data.numbers import Kind
 from workflows.core.thai import canonical, tidy
 
 PLACEHOLDERS: Final = {Kind.ID_NUMBER: "[ไม่แสดงเลขบัตร]", Kind.PHONE: "[ไม่แสดงเบอร์โทร]"}
-"""They replace such numbers in a stored sheet, and `find_number` reports them like the numbers."""
-_LONG_ENOUGH: Final = re.compile(r"\d(?:\D{0,3}\d){8}")  # most cells need no closer look
+"""The texts that replace such numbers in a stored sheet. `find_number` reports them like real numbers."""
+# A quick test for nine digits, which rules out most cells.
+_LONG_ENOUGH: Final = re.compile(r"\d(?:\D{0,3}\d){8}")
 _CALLED: Final = r"(?:(?:เบอร์|หมายเลข)?(?:โทรศัพท์|โทร|มือถือ|tel|phone)?\s*[.:]?)"
 _HEADINGS: Final = (
     (
@@ -23,7 +24,7 @@ _HEADINGS: Final = (
 
 
 def find_number(text: str) -> tuple[Kind, str] | None:
-    """Return a number of a person that stands in a text, as it is written there with digits 0 to 9."""
+    """Return the kind and text of the first ID or phone number in a text, with Arabic digits."""
     if _LONG_ENOUGH.search(text) is None:
         return next((item for item in PLACEHOLDERS.items() if item[1] in text), None) if "[" in text else None
     return next(((Kind(kind), piece) for piece, kind in PLAN_TEXT.pieces(canonical(text)) if kind), None)
@@ -37,10 +38,10 @@ def mask_numbers(text: str) -> str:
 
 
 def without_number(text: str, number: str) -> str:
-    """Return a text without a number of a person, and without the word and brackets around it."""
+    """Remove a personal number from a text, together with its label and brackets."""
     return tidy(re.sub(rf"\(?\s*{_CALLED}\s*{re.escape(number)}\s*\)?", " ", canonical(text), flags=re.IGNORECASE))
 
 
 def kind_of_heading(heading: str) -> Kind | None:
-    """Return which numbers a column holds by its plain heading (see `tables.plain_heading`)."""
+    """Return the kind of personal number that a normalised heading names (see `tables.plain_heading`)."""
     return next((Kind(kind) for pattern, kind in _HEADINGS if pattern.search(heading)), None)

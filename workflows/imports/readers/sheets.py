@@ -1,4 +1,4 @@
-"""A sheet as Excel shows it: rows with their numbers, merged areas, what is hidden."""
+"""The model of a sheet as Excel displays it, with numbered rows, merged areas and hidden content."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from typing import Final
 from workflows.core.numbers import format_plain
 
 MOST_ROWS: Final = 50_000
-"""Rows with anything in them, of all sheets of a file together."""
+"""The limit on non-empty rows in all sheets of a file together."""
 MOST_COLUMNS: Final = 200
 LARGEST: Final = 60_000_000
-"""Bytes of a file; of a packed one also those of all parts that are read, unpacked."""
+"""The size limit of a file. For an archive, it also limits the unpacked size of all parts that are read."""
 ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
-"""What a formula shows that has failed."""
+"""The texts that a failed formula displays."""
 _WIDE: Final = re.compile("[\uff01-\uff5e]")
 _MAX_LISTED: Final = 20
 _WIDER_BY: Final = 0xFEE0
 
 Value = str | int | float | dt.date | None
-"""What a cell shows: 12.5 where it shows 12.5 %, a moment where it has a time of the day."""
+"""The displayed value of a cell: 12.5 for 12.5 %, and a datetime if the cell has a time of day."""
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A row that has anything in it."""
+    """A non-empty row of a sheet."""
 
     number: int  # from 1
     values: Sequence[Value]
@@ -37,7 +37,10 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Area:
-    """A merged area; rows from 1, columns from 0, both ends belong to it."""
+    """A rectangle of cells, such as a merged area.
+
+    Rows count from 1 and columns from 0. Both ends are inclusive.
+    """
 
     first_row: int
     first_column: int
@@ -72,30 +75,30 @@ class Scale:
     column: int
     factor: int
     is_printed: bool = False
-    """The format prints the unit next to the number."""
+    """Whether the format prints the unit next to the number."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Sheet:
     """One sheet; empty rows are left out."""
 
-    name: str | None  # none in files that have no sheets
+    name: str | None  # None for file formats that have no sheets.
     rows: Sequence[Row]
     merged: Sequence[Area] = ()
     hidden_columns: Collection[int] = field(default=frozenset())  # from 0
     hidden_rows: Collection[int] = field(default=frozenset())  # from 1
     uncomputed: Sequence[tuple[int, int]] = ()
-    """Row and column of the formulas that were saved without their values: they are empty."""
+    """The row and column of each formula that was saved without its value. These cells are empty."""
     marks: Sequence[Mark] = ()
     scales: Sequence[Scale] = ()
     bold_rows: Collection[int] = field(default=frozenset())
     """The rows whose longest text is bold."""
-    delimiter: str = ""  # of a CSV file
+    delimiter: str = ""  # Set only for a CSV file.
 
 
 @dataclass(frozen=True, slots=True)
 class Opened:
-    """The sheets of a file that people see, and the names of the hidden ones that have anything in them."""
+    """The visible sheets of a file, and the names of its hidden sheets that have content."""
 
     sheets: list[Sheet]
     hidden: Sequence[str] = ()
@@ -104,26 +107,26 @@ class Opened:
 
 
 def narrow(text: str) -> str:
-    """Return a text with ordinary digits, letters and signs for those of full width."""
+    """Replace full-width digits, letters and punctuation with their ASCII equivalents."""
     if text.isascii() or not _WIDE.search(text):
         return text
-    return _WIDE.sub(lambda found: chr(ord(found[0]) - _WIDER_BY), text)
+    return _WIDE.sub(lambda match: chr(ord(match[0]) - _WIDER_BY), text)
 
 
 def letters(column: int) -> str:
-    """Return how Excel names a column, counted from 0: A, B, … Z, AA."""
-    named = ""
+    """Return Excel's name for a zero-based column index: A, B, … Z, AA."""
+    name = ""
     column += 1
     while column:
-        column, rest = divmod(column - 1, 26)
-        named = chr(ord("A") + rest) + named
-    return named
+        column, remainder = divmod(column - 1, 26)
+        name = chr(ord("A") + remainder) + name
+    return name
 
 
 def listed(names: Sequence[str]) -> str:
     """Return the first few names of cells or rows, and how many more there are."""
-    more = len(names) - _MAX_LISTED
-    return ", ".join(names[:_MAX_LISTED]) + (f" … (+{more})" if more > 0 else "")
+    omitted = len(names) - _MAX_LISTED
+    return ", ".join(names[:_MAX_LISTED]) + (f" … (+{omitted})" if omitted > 0 else "")
 
 
 def rescaled(number: float, multiplier: int, divisor: int) -> float:

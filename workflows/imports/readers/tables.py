@@ -1,4 +1,4 @@
-"""Finds the lists in a sheet: their headings, of one or several rows, on each printed page, and what is below."""
+"""Finds the tables in a sheet. A header can span several rows and repeat on each printed page."""
 
 from __future__ import annotations
 
@@ -18,41 +18,41 @@ from workflows.imports.readers.page_headers import RepeatedHeader
 from workflows.imports.readers.sheets import Row, Sheet, letters, shown
 
 FieldOf = Callable[[str], str | None]
-"""Finds the field that a heading means; it gets the letters and digits alone, small ones (see `plain_heading`)."""
+"""Returns the field for a heading, which it receives in normalised form (see `plain_heading`)."""
 
 IsLine = Callable[[Row], bool]
 
 OF_YEAR: Final = "year:"
-"""Begins the field of a column of one year: `year:2028`."""
+"""The prefix of the field of a column that holds one year, as in `year:2028`."""
 
-_HIGHEST: Final = 4  # rows of headings
-_HIGHEST_OF_FIGURES: Final = 10  # Yearbooks type each line of a heading, in two languages, in a row of its own.
-_LONGEST: Final = 120  # letters of one
+_HIGHEST: Final = 4
+_HIGHEST_OF_FIGURES: Final = 10  # Yearbooks put each line of a bilingual heading in its own row.
+_LONGEST: Final = 120
 _SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
 _UNIT_OF_ALL: Final = re.compile("หน่วย ?:")
 _FEWEST_NUMBERED: Final = 3
-_GROUP_PREFIX: Final = 5  # letters that the headings of sibling groups share
+_GROUP_PREFIX: Final = 5  # The number of leading letters that the headings of sibling groups share.
 
 
 @dataclass(frozen=True, slots=True)
 class Column:
     """One column of a table."""
 
-    at: int  # from 0
+    at: int  # The index in the sheet, from 0.
     heading: str
-    """All that stands above it, from top to bottom, in one line."""
+    """The column's header cells from top to bottom, joined into one line."""
     field: str | None
     is_hidden: bool = False
     levels: Sequence[str] = dataclasses.field(default=(), compare=False)
-    """Its headings one by one, from top to bottom."""
+    """The column's separate header cells, from top to bottom."""
     is_chosen: bool = False
-    """The user has set its field."""
+    """Whether the user has chosen the field."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Table:
-    """A list: its columns, the rows below its headings, and what stands above them."""
+    """A table in a sheet, with its columns, the rows below its header and the titles above it."""
 
     sheet: Sheet
     columns: Sequence[Column]
@@ -62,28 +62,36 @@ class Table:
     """The texts of `above`, with their cells."""
     header_rows: Sequence[int] = ()
     repeated_rows: Sequence[int] = ()
-    """The titles, headings and column numbers that its printed pages repeat."""
+    """The rows of titles, headings and column numbers that are repeated on printed pages."""
     span: range | None = None
-    """Its columns, if it shares its rows with another table."""
+    """The table's column indexes, if it shares its rows with another table."""
     key_suffix: str = ""
 
-    def subject(self, at: int) -> str:
+    def subject(self, position: int) -> str:
         """Return how choices name a column: `C`, or `C40` in a different table whose header begins in row 40."""
-        return f"{letters(at)}{self.key_suffix}"
+        return f"{letters(position)}{self.key_suffix}"
 
-    def heading_cell(self, at: int) -> CellRef:
+    def heading_cell(self, position: int) -> CellRef:
         """Return the lowest filled header cell of a column, or else its first cell."""
         rows = self.sheet.rows
         top = self.header_rows[0] if self.header_rows else next((row.number for row in self.rows), 1)
         first = bisect_left(rows, top, key=lambda row: row.number)
-        filled = (row.number for row in rows[first : first + len(self.header_rows)] if any(row.values[at : at + 1]))
-        return CellRef(self.sheet.name, max(filled, default=top), at)
+        filled = (
+            row.number
+            for row in rows[first : first + len(self.header_rows)]
+            if any(row.values[position : position + 1])
+        )
+        return CellRef(self.sheet.name, max(filled, default=top), position)
 
     def positions(self) -> list[int]:
         """Return the visible columns that have a heading or a value."""
         headed = {column.at for column in self.columns}
         others = set(self.span or range(max((len(row.values) for row in self.rows), default=0))) - headed
-        filled = {at for at in others if any(at < len(row.values) and row.values[at] for row in self.rows)}
+        filled = {
+            position
+            for position in others
+            if any(position < len(row.values) and row.values[position] for row in self.rows)
+        }
         return sorted((headed | filled).difference(self.sheet.hidden_columns))
 
     def of_field(self, field: str) -> list[int]:
@@ -92,7 +100,7 @@ class Table:
 
 
 def plain_heading(text: str) -> str:
-    """Return a heading by which it is known, whatever spaces, dots, brackets and digits it is written with."""
+    """Normalise a heading for lookup, leaving only lower-case letters and Arabic digits."""
     return _SIGNS.sub("", canonical(text).lower())
 
 
@@ -100,36 +108,40 @@ def find_tables(
     sheet: Sheet,
     field_of: FieldOf,
     is_enough: Callable[[Collection[str]], bool],
-    is_line: IsLine = lambda _row: False,
+    is_data_row: IsLine = lambda _row: False,
     *,
     labels: Collection[str] = (),
 ) -> list[Table]:
-    """Return the lists of a sheet, from top to bottom.
+    """Return the tables of a sheet, from top to bottom.
 
     Args:
-        sheet: Where they may be.
-        field_of: Knows the headings.
-        is_enough: Whether headings of these fields are those of such a list.
-        is_line: Knows a line of the list, which is no heading, whatever words it has.
-        labels: Of a table of figures, the fields that say what a row is about. There numbers may be headings, so are
-            all words right above and below those of the figures, and each printed page is a table with its titles.
+        sheet: The sheet to search.
+        field_of: Returns the field for a heading.
+        is_enough: Returns whether a set of fields is enough to recognise the table.
+        is_data_row: Recognises a data row, which is never a header, whatever text it has.
+        labels: For a table of statistics, the fields that say what a row is about. In such a table, numbers may be
+            headings, text directly above and below the figures' headings belongs to the header, and each printed page
+            is a separate table with its own titles.
     """
-    heads = list(_Finder(sheet, field_of, is_enough, is_line, labels).heads())
-    if not heads:
+    headers = list(_Finder(sheet, field_of, is_enough, is_data_row, labels).heads())
+    if not headers:
         return []
-    printed = _printed(sheet.rows[: heads[0].first])
+    page_titles = _printed(sheet.rows[: headers[0].first])
     blocks: list[tuple[_Head, list[Row], list[int]]] = []
-    for head, end in zip(heads, [*(one.first for one in heads[1:]), len(sheet.rows)], strict=True):
-        rows, repeated = _body(sheet.rows[head.last + 1 : end], printed)
-        if blocks and not labels and blocks[-1][0].columns == head.columns:  # the next printed page
+    for header, end in zip(
+        headers, [*(next_header.first for next_header in headers[1:]), len(sheet.rows)], strict=True
+    ):
+        rows, repeated = _body(sheet.rows[header.last + 1 : end], page_titles)
+        # The table continues on the next printed page.
+        if blocks and not labels and blocks[-1][0].columns == header.columns:
             blocks[-1][1].extend(rows)
-            blocks[-1][2].extend([*repeated, *(row.number for row in sheet.rows[head.first : head.last + 1])])
+            blocks[-1][2].extend([*repeated, *(row.number for row in sheet.rows[header.first : header.last + 1])])
         else:
-            blocks.append((head, rows, repeated))
+            blocks.append((header, rows, repeated))
     tables = []
-    for head, rows, repeated in blocks:
-        table = _table(sheet, head, rows, repeated, is_first=head is heads[0])
-        parts = _side_by_side(head.columns)
+    for header, rows, repeated in blocks:
+        table = _table(sheet, header, rows, repeated, is_first=header is headers[0])
+        parts = _side_by_side(header.columns)
         for columns in parts:
             span = range(columns[0].at, columns[-1].at + 1) if len(parts) > 1 else None
             tables.append(dataclasses.replace(table, columns=columns, span=span))
@@ -137,10 +149,10 @@ def find_tables(
 
 
 def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
-    """Return the list, if any, of a sheet with unknown headings: they stand in the first row that is well filled."""
-    filled = [len(_texts(row)) for row in sheet.rows]
-    least = max(2, max(filled, default=0) // 2)
-    first = next((index for index, count in enumerate(filled[:-1]) if count >= least), None)
+    """Return the table, if any, of a sheet with unknown headings. The first well-filled row is its header."""
+    cell_counts = [len(_texts(row)) for row in sheet.rows]
+    min_cells = max(2, max(cell_counts, default=0) // 2)
+    first = next((index for index, count in enumerate(cell_counts[:-1]) if count >= min_cells), None)
     if first is None:
         return []
     return [_only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head_at(first))]
@@ -148,37 +160,43 @@ def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
 
 def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> Table:
     """Return the table with the given header rows. Without any, it begins below the titles."""
-    found = [index for index, row in enumerate(sheet.rows) if row.number in header_rows]
-    if found:
-        return _only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head(found[0], found[-1]))
-    first = next((at for at, row in enumerate(sheet.rows) if row.number >= header_rows.stop and _texts(row)[1:]), 0)
+    header_indexes = [index for index, row in enumerate(sheet.rows) if row.number in header_rows]
+    if header_indexes:
+        return _only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head(header_indexes[0], header_indexes[-1]))
+    first = next(
+        (position for position, row in enumerate(sheet.rows) if row.number >= header_rows.stop and _texts(row)[1:]), 0
+    )
     return _only_table(sheet, _Head(first, first - 1, ()))
 
 
-def _only_table(sheet: Sheet, head: _Head) -> Table:
-    copies = RepeatedHeader(sheet.rows, range(head.first, head.last + 1)).rows_below()
-    header = {tuple(_texts(row)) for row in (*sheet.rows[head.first : head.last + 1], *copies)}
-    rows, repeated = _body(sheet.rows[head.last + 1 :], _printed(sheet.rows[: head.first]) | header)
-    return _table(sheet, head, rows, repeated, is_first=True)
+def _only_table(sheet: Sheet, header: _Head) -> Table:
+    """Build one table from all rows below a header."""
+    copies = RepeatedHeader(sheet.rows, range(header.first, header.last + 1)).rows_below()
+    header_texts = {tuple(_texts(row)) for row in (*sheet.rows[header.first : header.last + 1], *copies)}
+    rows, repeated = _body(sheet.rows[header.last + 1 :], _printed(sheet.rows[: header.first]) | header_texts)
+    return _table(sheet, header, rows, repeated, is_first=True)
 
 
-def _table(sheet: Sheet, head: _Head, rows: Sequence[Row], repeated: Sequence[int], *, is_first: bool) -> Table:
-    """The titles of the first table are all rows above it. Those of a further one are the lone texts above it."""
-    near = reversed(sheet.rows[max(0, head.first - _HIGHEST) : head.first])
-    above = sheet.rows[: head.first] if is_first else [*takewhile(lambda row: len(_texts(row)) == 1, near)][::-1]
+def _table(sheet: Sheet, header: _Head, rows: Sequence[Row], repeated: Sequence[int], *, is_first: bool) -> Table:
+    """Build a table with its titles.
+
+    All rows above the first table are its titles. A later table gets only the single-cell rows directly above it.
+    """
+    near = reversed(sheet.rows[max(0, header.first - _HIGHEST) : header.first])
+    above = sheet.rows[: header.first] if is_first else [*takewhile(lambda row: len(_texts(row)) == 1, near)][::-1]
     titles = [
-        (CellRef(sheet.name, row.number, at), tidy(shown(value)))
+        (CellRef(sheet.name, row.number, position), tidy(shown(value)))
         for row in above
-        for at, value in enumerate(row.values)
+        for position, value in enumerate(row.values)
         if value is not None
     ]
     return Table(
         sheet=sheet,
-        columns=head.columns,
+        columns=header.columns,
         rows=rows,
         above=[text for _cell, text in titles],
         titles=titles,
-        header_rows=tuple(row.number for row in sheet.rows[head.first : head.last + 1]),
+        header_rows=tuple(row.number for row in sheet.rows[header.first : header.last + 1]),
         repeated_rows=repeated,
     )
 
@@ -190,40 +208,46 @@ def _texts(row: Row) -> list[str]:
 def _printed(titles: Sequence[Row]) -> set[tuple[str, ...]]:
     """Return the rows that a further printed page may repeat. A row with a figure could be a record."""
     texts = (tuple(_texts(row)) for row in titles)
-    return {one for one in texts if len(one) == 1 or all(any(map(str.isalpha, text)) for text in one)}
+    return {
+        row_texts
+        for row_texts in texts
+        if len(row_texts) == 1 or all(any(map(str.isalpha, text)) for text in row_texts)
+    }
 
 
-def _body(rows: Sequence[Row], printed: Collection[tuple[str, ...]]) -> tuple[list[Row], list[int]]:
-    """Split the rows below a header into those of the table and the numbers of those that each page repeats."""
-    widths = {len(texts) for texts in printed}
+def _body(rows: Sequence[Row], page_titles: Collection[tuple[str, ...]]) -> tuple[list[Row], list[int]]:
+    """Return the rows of a table's body, and the numbers of the rows that each printed page repeats."""
+    widths = {len(texts) for texts in page_titles}
     body, repeated = [], []
-    groups: set[str] = set()  # how the lone texts between the rows begin
+    group_prefixes: set[str] = set()  # The prefixes of the single-cell rows in the body.
     is_top = True
     for index, row in enumerate(rows):
         texts = tuple(_texts(row)) if len(row.values) - row.values.count(None) in widths else ()
-        is_printed = bool(texts) and texts in printed
-        if len(texts) == 1 and not is_printed:
-            groups.add(texts[0][:_GROUP_PREFIX])
-        elif len(texts) == 1 and texts[0][:_GROUP_PREFIX] in groups and index + 1 < len(rows):
-            is_printed = len(_texts(rows[index + 1])) == 1  # Otherwise the group that the title began continues here.
-        if is_printed or (is_top and _numbers_columns(row)):
+        is_page_title = bool(texts) and texts in page_titles
+        if len(texts) == 1 and not is_page_title:
+            group_prefixes.add(texts[0][:_GROUP_PREFIX])
+        elif len(texts) == 1 and texts[0][:_GROUP_PREFIX] in group_prefixes and index + 1 < len(rows):
+            is_page_title = (
+                len(_texts(rows[index + 1])) == 1
+            )  # Otherwise the group that the title began continues here.
+        if is_page_title or (is_top and _numbers_columns(row)):
             repeated.append(row.number)
         else:
             body.append(row)
-        is_top = is_printed or len(body) <= 1
+        is_top = is_page_title or len(body) <= 1
     return body, repeated
 
 
 def _numbers_columns(row: Row) -> bool:
-    """Tell whether a row reads (1) (2) (3)."""
-    numbers = [_NUMBERED.fullmatch(canonical(text)) for text in _texts(row)]
-    counted = [int(found[1]) if found else 0 for found in numbers]
-    return len(counted) >= _FEWEST_NUMBERED and counted == list(range(1, len(counted) + 1))
+    """Return whether a row only numbers the columns, as in (1) (2) (3)."""
+    matches = [_NUMBERED.fullmatch(canonical(text)) for text in _texts(row)]
+    column_numbers = [int(match[1]) if match else 0 for match in matches]
+    return len(column_numbers) >= _FEWEST_NUMBERED and column_numbers == list(range(1, len(column_numbers) + 1))
 
 
 @dataclass(frozen=True, slots=True)
 class _Head:
-    first: int  # index of its first row
+    first: int  # The index of the first header row.
     last: int
     columns: Sequence[Column]
 
@@ -233,6 +257,8 @@ class _Head:
 
 
 class _Finder:
+    """Finds the headers in a sheet. See `find_tables` for the arguments."""
+
     def __init__(
         self,
         sheet: Sheet,
@@ -248,28 +274,32 @@ class _Finder:
 
     def heads(self) -> Iterator[_Head]:
         rows = self._sheet.rows
-        known = [self._known_in(row) for row in rows]
-        index = free = 0
+        fields_by_row = [self._known_in(row) for row in rows]
+        index = first_free_row = 0
         repeats: RepeatedHeader | None = None
         columns: Sequence[Column] = ()
         while index < len(rows):
-            near = known[index] and set().union(*known[index : index + _HIGHEST])
-            head = self._head_from(index) if near and self._is_enough(near) else None
-            if repeats and (found := repeats.partial_from(range(index, head.first + 1 if head else index + 1), known)):
-                head = _Head(found[0], found[-1], columns)
-            elif head is not None:
-                head = self._with_words_of_figures(head, free) if self._labels else head
-                repeats, columns = RepeatedHeader(rows, range(head.first, head.last + 1)), head.columns
-            if head is not None:
-                yield head
-                index, free = head.last, head.last + 1
+            nearby_fields = fields_by_row[index] and set().union(*fields_by_row[index : index + _HIGHEST])
+            header = self._head_from(index) if nearby_fields and self._is_enough(nearby_fields) else None
+            if repeats and (
+                repetition := repeats.partial_from(
+                    range(index, header.first + 1 if header else index + 1), fields_by_row
+                )
+            ):
+                header = _Head(repetition[0], repetition[-1], columns)
+            elif header is not None:
+                header = self._with_words_of_figures(header, first_free_row) if self._labels else header
+                repeats, columns = RepeatedHeader(rows, range(header.first, header.last + 1)), header.columns
+            if header is not None:
+                yield header
+                index, first_free_row = header.last, header.last + 1
             index += 1
 
     def head_at(self, index: int) -> _Head:
         return self._with_all_below(self.head(index, index))
 
     def _known_in(self, row: Row) -> set[str]:
-        """Return the fields that a row names; those of people or projects name hardly any."""
+        """Return the fields whose headings occur in a row. Rows of people or projects have hardly any."""
         if self._labels:
             texts = [] if self._is_line(row) else _texts(row)
         else:
@@ -277,62 +307,83 @@ class _Finder:
         return {field for text in texts if len(text) <= _LONGEST and (field := self._field_of(text)) is not None}
 
     def _head_from(self, index: int) -> _Head | None:
-        """Return the headings that begin in a row or little below it: those that tell most in fewest rows."""
+        """Return the header starting at or just below a row that has the most fields in the fewest rows."""
         rows = self._sheet.rows
-        lines = {at for at in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[at])}
+        data_rows = {
+            position for position in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[position])
+        }
         end = min(index + _HIGHEST, len(rows))
-        is_above_figures = self._labels and index + 1 in lines and len(_texts(rows[index])) > 1
+        is_above_figures = self._labels and index + 1 in data_rows and len(_texts(rows[index])) > 1
         if is_above_figures and self._is_enough(self._known_in(rows[index])):
-            end = index + 1  # Further headings below its figures are those of another table.
-        found = [
+            end = index + 1  # Any headings below these figures belong to another table.
+        candidates = [
             self.head(first, last)
             for first in range(index, end)
             for last in range(first, min(first + _HIGHEST, len(self._sheet.rows)))
-            if lines.isdisjoint(range(first, last + 1))
+            if data_rows.isdisjoint(range(first, last + 1))
             and not any(self._is_filled_in(first, row) for row in range(first + 1, last + 1))
         ]
-        best = max(found, key=lambda head: (len(head.fields), head.first - head.last, -head.first), default=None)
+        best = max(
+            candidates, key=lambda header: (len(header.fields), header.first - header.last, -header.first), default=None
+        )
         if best is None or not self._is_enough(best.fields):
             return None
         return self._with_all_below(best)
 
     def _is_filled_in(self, first: int, row: int) -> bool:
-        """Tell whether a row below headings is the first of the list: hardly anything in it is a heading."""
+        """Return whether a row below a header starts the body, because few of its cells are headings."""
         above, values = self._sheet.rows[first].values, self._sheet.rows[row].values
-        known = [self._field_of(tidy(shown(value))) if len(shown(value)) <= _LONGEST else None for value in values]
+        fields = [self._field_of(tidy(shown(value))) if len(shown(value)) <= _LONGEST else None for value in values]
         filled = sum(
-            value is not None and field is None and self._field_of(tidy(shown(above[at]))) is not None
-            for at, (value, field) in enumerate(zip(values, known, strict=True))
-            if at < len(above) and above[at] is not None
+            value is not None and field is None and self._field_of(tidy(shown(above[position]))) is not None
+            for position, (value, field) in enumerate(zip(values, fields, strict=True))
+            if position < len(above) and above[position] is not None
         )
-        return filled > 0 and filled >= sum(field is not None for field in known)
+        return filled > 0 and filled >= sum(field is not None for field in fields)
 
-    def _with_all_below(self, head: _Head) -> _Head:
-        """Add the rows into which merged headings reach."""
+    def _with_all_below(self, header: _Head) -> _Head:
+        """Extend a header to the rows that its vertically merged cells cover."""
         rows = self._sheet.rows
-        lowest = max((self._down.get((rows[head.first].number, column.at), 0) for column in head.columns), default=0)
-        last = head.last
-        while last + 1 < len(rows) and rows[last + 1].number <= lowest and last - head.first < _HIGHEST:
+        lowest = max(
+            (self._down.get((rows[header.first].number, column.at), 0) for column in header.columns), default=0
+        )
+        last = header.last
+        while last + 1 < len(rows) and rows[last + 1].number <= lowest and last - header.first < _HIGHEST:
             last += 1
-        return self.head(head.first, last) if last > head.last else head
+        return self.head(header.first, last) if last > header.last else header
 
-    def _with_words_of_figures(self, head: _Head, free: int) -> _Head:
-        """Add the rows above and below that have words over the figures alone: measures, units, ชาย and หญิง."""
+    def _with_words_of_figures(self, header: _Head, first_free_row: int) -> _Head:
+        """Extend a header to the adjacent rows that only label the figures.
+
+        Such labels are measures, units, or ชาย and หญิง (male and female).
+        """
         rows = self._sheet.rows
-        labels = {head.columns[0].at, *(column.at for column in head.columns if column.field in self._labels)}
+        label_columns = {
+            header.columns[0].at,
+            *(column.at for column in header.columns if column.field in self._labels),
+        }
 
-        def belongs(row: Row) -> bool:
-            said = {at for at, value in enumerate(row.values) if any(map(str.isalpha, shown(value)))}
-            is_beside = not any(shown(row.values[at]).strip() for at in labels - over if at < len(row.values))
+        def is_header_row(row: Row) -> bool:
+            text_columns = {
+                position for position, value in enumerate(row.values) if any(map(str.isalpha, shown(value)))
+            }
+            has_empty_labels = not any(
+                shown(row.values[position]).strip()
+                for position in label_columns - year_columns
+                if position < len(row.values)
+            )
             is_title = any(_UNIT_OF_ALL.search(text) for text in _texts(row))
-            is_title = is_title or (0 in said and all(shown(row.values[at]).startswith("(") for at in said - {0}))
-            return len(said) > 1 and is_beside and not is_title and not self._is_line(row)
+            is_title = is_title or (
+                0 in text_columns
+                and all(shown(row.values[position]).startswith("(") for position in text_columns - {0})
+            )
+            return len(text_columns) > 1 and has_empty_labels and not is_title and not self._is_line(row)
 
-        over = {column.at for column in head.columns if (column.field or "").startswith(OF_YEAR)}
-        first, last = head.first, head.last
-        while first > free and last - first < _HIGHEST and belongs(rows[first - 1]):
+        year_columns = {column.at for column in header.columns if (column.field or "").startswith(OF_YEAR)}
+        first, last = header.first, header.last
+        while first > first_free_row and last - first < _HIGHEST and is_header_row(rows[first - 1]):
             first -= 1
-        while last + 1 < len(rows) and last - first < _HIGHEST_OF_FIGURES and belongs(rows[last + 1]):
+        while last + 1 < len(rows) and last - first < _HIGHEST_OF_FIGURES and is_header_row(rows[last + 1]):
             last += 1
         return self.head(first, last)
 
@@ -340,46 +391,59 @@ class _Finder:
         rows = self._sheet.rows[first : last + 1]
         width = max(len(row.values) for row in rows)
         levels = [self._texts(row, width, rows[number + 1 :]) for number, row in enumerate(rows)]
-        several = [len({*level, ""}) > 2 for level in levels]  # noqa: PLR2004 (one text is a title)
+        has_several_texts = [len({*level, ""}) > 2 for level in levels]  # noqa: PLR2004 (one text is a title)
         levels = [
             level
             for number, level in enumerate(levels)
-            if several[number] or (self._labels and any(several[:number]) and not level[0])
+            if has_several_texts[number] or (self._labels and any(has_several_texts[:number]) and not level[0])
         ] or levels
         columns = []
-        for at in range(width):
-            said = [level[at] for level in levels if level[at]]
-            if said:
-                is_hidden = at in self._sheet.hidden_columns
-                each = tuple(dict.fromkeys(said))
-                columns.append(Column(at, " ".join(each), self._field(said), is_hidden=is_hidden, levels=each))
+        for position in range(width):
+            headings = [level[position] for level in levels if level[position]]
+            if headings:
+                is_hidden = position in self._sheet.hidden_columns
+                distinct_headings = tuple(dict.fromkeys(headings))
+                columns.append(
+                    Column(
+                        position,
+                        " ".join(distinct_headings),
+                        self._field(headings),
+                        is_hidden=is_hidden,
+                        levels=distinct_headings,
+                    )
+                )
         return _Head(first, last, columns)
 
-    def _field(self, said: Sequence[str]) -> str | None:
-        """Return what a column holds: its own heading tells first, then with those above it, then they alone."""
-        for text in (said[-1], " ".join(said), *reversed(said[:-1])):
+    def _field(self, headings: Sequence[str]) -> str | None:
+        """Return a column's field. Try its lowest heading, then all headings joined, then each upper one."""
+        for text in (headings[-1], " ".join(headings), *reversed(headings[:-1])):
             if len(text) <= _LONGEST and (field := self._field_of(text)) is not None:
                 return field
         return None
 
     def _texts(self, row: Row, width: int, below: Sequence[Row]) -> list[str]:
-        """Return the headings of a row; one above several others stands above each of them."""
+        """Return the headings of a row. A heading that spans several columns is copied to each of them."""
         texts = [tidy(shown(value)) for value in row.values] + [""] * (width - len(row.values))
-        for at, last in self._across.get(row.number, ()):
-            texts[at : last + 1] = [texts[at]] * (min(last + 1, width) - at) if at < width else []
-        if (self._labels or not self._sheet.merged) and below:  # a CSV file does not say what was merged
-            told = [any(at < len(other.values) and other.values[at] for other in below) for at in range(width)]
-            for at in range(1, width):
-                if not texts[at] and told[at] and told[at - 1]:
-                    texts[at] = texts[at - 1]
+        for position, last in self._across.get(row.number, ()):
+            texts[position : last + 1] = (
+                [texts[position]] * (min(last + 1, width) - position) if position < width else []
+            )
+        if (self._labels or not self._sheet.merged) and below:  # A CSV file does not record merged cells.
+            is_filled_below = [
+                any(position < len(other.values) and other.values[position] for other in below)
+                for position in range(width)
+            ]
+            for position in range(1, width):
+                if not texts[position] and is_filled_below[position] and is_filled_below[position - 1]:
+                    texts[position] = texts[position - 1]
         return texts
 
 
 def _side_by_side(columns: Sequence[Column]) -> list[Sequence[Column]]:
-    """Return the columns of each list where the same one stands several times beside itself."""
+    """Split the columns into several tables if the same fields are repeated side by side."""
     known = [column for column in columns if column.field is not None and not column.is_hidden]
     fields = [column.field for column in known]
     for width in range(2, len(fields) // 2 + 1):
         if len(fields) % width == 0 and fields == fields[:width] * (len(fields) // width):
-            return [known[at : at + width] for at in range(0, len(known), width)]
+            return [known[position : position + width] for position in range(0, len(known), width)]
     return [columns]

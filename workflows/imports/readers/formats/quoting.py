@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Final
 
-_SAMPLE: Final = 200  # records that show how wide the table is
+_SAMPLE: Final = 200  # The number of records from which the table's width is determined.
 _SAMPLE_LENGTH: Final = 500_000
 _DELIMITERS: Final = ",;\t|"
 _QUOTED: Final = re.compile(rf'(?<![^{_DELIMITERS}\r\n=])"(?>(?:[^"]++|"")*)"(?![^{_DELIMITERS}\r\n])')
@@ -19,8 +19,8 @@ _TEXT_PREFIX: Final = re.compile(r"""="([^"]*)"|'([\d=+@-][^']*)""")
 
 def without_text_prefix(text: str) -> str:
     """Return 0012 for `="0012"` and `'0012`, which exports write to stop Excel from converting a value."""
-    found = _TEXT_PREFIX.fullmatch(text)
-    return (found[1] or found[2] or "") if found else text
+    match = _TEXT_PREFIX.fullmatch(text)
+    return (match[1] or match[2] or "") if match else text
 
 
 def find_delimiter(text: str) -> str:
@@ -34,66 +34,76 @@ class Splitter:
 
     def __init__(self, text: str, delimiter: str) -> None:
         self._text, self._delimiter = text.replace("\r\n", "\n").replace("\r", "\n"), delimiter
-        sign = re.escape(delimiter)
-        rest = rf"|([^{sign}\n]*+))({sign}|\n|\Z)"
+        separator = re.escape(delimiter)
+        bare_cell_and_end = rf"|([^{separator}\n]*+))({separator}|\n|\Z)"
         quoted = r'((?>(?:[^"]++|"")*))" *+'
-        self._standard = re.compile(rf'(?:=?"{quoted}{rest}')
-        self._with_dittos = re.compile(rf'(?:=?"(?! *+[{sign}\n]){quoted}{rest}')
-        self._unescaped = re.compile(rf'(?: *+"((?>(?:[^"\n]++|(?<!{sign})(?<!{sign} )"(?![{sign}\n]|\Z))*))"{rest}')
+        self._standard = re.compile(rf'(?:=?"{quoted}{bare_cell_and_end}')
+        self._with_dittos = re.compile(rf'(?:=?"(?! *+[{separator}\n]){quoted}{bare_cell_and_end}')
+        self._unescaped = re.compile(
+            rf'(?: *+"((?>(?:[^"\n]++|(?<!{separator})(?<!{separator} )"(?![{separator}\n]|\Z))*))"{bare_cell_and_end}'
+        )
         sample = [cells for cells in islice(self._first_records(), _SAMPLE) if len(cells) > 1]
-        clear = [cells for cells in sample if not any(map(self._is_doubtful, cells))]
-        self._width = _most_common(map(len, clear or sample))[1]
+        unambiguous = [cells for cells in sample if not any(map(self._is_doubtful, cells))]
+        self._width = _most_common(map(len, unambiguous or sample))[1]
 
     def records(self) -> Iterator[list[str]]:
         """Yield the cells of each record."""
-        at = 0
-        while at < len(self._text):
-            line = self._line(at)
-            cells, at = self._record(at, line) if '"' in line else (line.split(self._delimiter), at + len(line) + 1)
+        offset = 0
+        while offset < len(self._text):
+            line = self._line(offset)
+            cells, offset = (
+                self._record(offset, line) if '"' in line else (line.split(self._delimiter), offset + len(line) + 1)
+            )
             yield cells
 
     def _first_records(self) -> Iterator[list[str]]:
-        at = 0
-        while at < min(len(self._text), _SAMPLE_LENGTH):
-            cells, at = self._split(self._standard, self._text, at)
+        offset = 0
+        while offset < min(len(self._text), _SAMPLE_LENGTH):
+            cells, offset = self._split(self._standard, self._text, offset)
             yield cells
 
     def _is_doubtful(self, cell: str) -> bool:
+        """Return whether a cell looks like the result of a stray quotation mark."""
         return '"' in cell or cell.startswith((self._delimiter, "\n")) or ("\n" in cell and self._delimiter in cell)
 
-    def _line(self, at: int) -> str:
-        end = self._text.find("\n", at)
-        return self._text[at : end if end >= 0 else None]
+    def _line(self, offset: int) -> str:
+        end = self._text.find("\n", offset)
+        return self._text[offset : end if end >= 0 else None]
 
-    def _split(self, pattern: re.Pattern[str], text: str, at: int = 0) -> tuple[list[str], int]:
+    def _split(self, pattern: re.Pattern[str], text: str, offset: int = 0) -> tuple[list[str], int]:
+        """Return the cells of the record that starts at `offset`, and where the next record starts."""
         cells = []
-        for found in pattern.finditer(text, at):
-            quoted, bare, end = found.groups()
+        for match in pattern.finditer(text, offset):
+            quoted, bare, end = match.groups()
             cells.append(bare if quoted is None else quoted.replace('""', '"'))
             if end != self._delimiter:
-                return cells, found.end()
+                return cells, match.end()
         return cells, len(text)
 
-    def _record(self, at: int, line: str) -> tuple[list[str], int]:
+    def _record(self, offset: int, line: str) -> tuple[list[str], int]:
         """Return the cells of a record that has quotation marks, and where the next record starts."""
-        next_line = at + len(line) + 1
-        cells, end = self._split(self._standard, self._text, at)
+        next_line = offset + len(line) + 1
+        cells, end = self._split(self._standard, self._text, offset)
         if end <= next_line and len(cells) == self._width:
             return cells, end
-        other, other_end = self._split(self._with_dittos, self._text, at)
-        if other != cells and self._has_dittos(cells, other):
-            cells, end = other, other_end
+        alternative, alternative_end = self._split(self._with_dittos, self._text, offset)
+        if alternative != cells and self._has_dittos(cells, alternative):
+            cells, end = alternative, alternative_end
         if end > next_line:
-            first = self._split(self._with_dittos, line)[0]
-            return (first, next_line) if self._joins_rows(cells, first, self._text[next_line:end]) else (cells, end)
+            first_row = self._split(self._with_dittos, line)[0]
+            return (
+                (first_row, next_line)
+                if self._joins_rows(cells, first_row, self._text[next_line:end])
+                else (cells, end)
+            )
         if len(cells) > self._width:
-            other = self._split(self._unescaped, line)[0]
+            alternative = self._split(self._unescaped, line)[0]
         elif len(cells) < self._width and self._delimiter == "\t":
-            other = line.split("\t")
-        return other if len(other) == self._width else cells, end
+            alternative = line.split("\t")
+        return alternative if len(alternative) == self._width else cells, end
 
     def _has_dittos(self, standard: Sequence[str], with_dittos: Sequence[str]) -> bool:
-        """Tell whether the quotation marks that fill a whole cell are ditto marks."""
+        """Return whether the quotation marks that fill a whole cell are ditto marks."""
         if len(standard) != self._width:
             return len(with_dittos) == self._width or self._delimiter == "\t"
         if self._width == 1:
@@ -102,18 +112,19 @@ class Splitter:
             "\n" in cell and cell.rstrip(" ").endswith(self._delimiter) for cell in standard
         )
 
-    def _joins_rows(self, cells: Sequence[str], first: Sequence[str], rest: str) -> bool:
-        """Tell whether the lines of a multi-line record are rows of their own."""
+    def _joins_rows(self, cells: Sequence[str], first_row: Sequence[str], rest: str) -> bool:
+        """Return whether the lines of a multi-line record are really separate rows."""
         if not any("\n" in cell and self._delimiter in cell and not _AMOUNTS.fullmatch(cell) for cell in cells):
             return False
-        is_ragged = self._delimiter == "\t" and 1 < len(first) < self._width and len(cells) != self._width
-        if len(first) != self._width and not is_ragged:
+        is_ragged = self._delimiter == "\t" and 1 < len(first_row) < self._width and len(cells) != self._width
+        if len(first_row) != self._width and not is_ragged:
             return False
         rows = [self._split(self._with_dittos, line)[0] for line in rest.split("\n", _SAMPLE)[:_SAMPLE] if line]
-        return 2 * sum(self._is_like(first, row) for row in rows) > len(rows)
+        return 2 * sum(self._is_like(first_row, row) for row in rows) > len(rows)
 
-    def _is_like(self, first: Sequence[str], row: Sequence[str]) -> bool:
-        starts_alike = _kind(first[0]) == _kind(row[0])
+    def _is_like(self, first_row: Sequence[str], row: Sequence[str]) -> bool:
+        """Return whether `row` looks like another row of the same table as `first_row`."""
+        starts_alike = _kind(first_row[0]) == _kind(row[0])
         if self._delimiter == "\t":
             return (starts_alike and 1 < len(row) <= self._width) or len(row) == self._width >= _WIDE
         is_prose = all(cell.startswith(" ") or cell[:3] == "000" for cell in row[1:])

@@ -29,18 +29,19 @@ def read_xls(content: bytes) -> Opened:
     """Return the sheets of a workbook.
 
     Raises:
-        FileUnreadable: It is damaged, encrypted or too large.
+        FileUnreadable: The workbook is damaged, encrypted or too large.
     """
     book = _parse(content)
     styles, collector = _Styles(book), Collector()
-    visible = (one for one in book["sheets"] if "rows" in one)
+    visible = (sheet for sheet in book["sheets"] if "rows" in sheet)
     return Opened(
-        [_sheet(one, styles, Formatting(since_1904=book["since_1904"]), collector) for one in visible],
-        [one["name"] for one in book["sheets"] if one.get("has_content")],
+        [_sheet(sheet, styles, Formatting(since_1904=book["since_1904"]), collector) for sheet in visible],
+        [sheet["name"] for sheet in book["sheets"] if sheet.get("has_content")],
     )
 
 
 def _parse(content: bytes) -> Mapping[str, Any]:
+    """Parse a workbook in a child process, whose CPU and memory limits grow with the file's size."""
     spec = find_spec("xlrd")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     seconds = _CPU_SECONDS + len(content) // _BYTES_PER_FURTHER_SECOND
@@ -64,12 +65,12 @@ class _Styles:
 
     def __init__(self, book: Mapping[str, Any]) -> None:
         self._fonts = dict(enumerate(book["fonts"]))
-        self._fills = {index: one["fill"] for index, one in enumerate(book["styles"])}
+        self._fills = {index: style["fill"] for index, style in enumerate(book["styles"])}
         bold_fonts = set(book["bold_fonts"])
-        self.bold = {index for index, one in enumerate(book["styles"]) if one["font"] in bold_fonts}
+        self.bold = {index for index, style in enumerate(book["styles"]) if style["font"] in bold_fonts}
         self._styles = {
-            index: (number_format(*one["format"]), self._font(one["font"], index))
-            for index, one in enumerate(book["styles"])
+            index: (number_format(*style["format"]), self._font(style["font"], index))
+            for index, style in enumerate(book["styles"])
         }
 
     def __getitem__(self, style: int) -> tuple[NumberFormat, Font]:
@@ -77,12 +78,15 @@ class _Styles:
 
     def runs(self, text: str, style: int, changes: Sequence[Sequence[int]]) -> Iterator[Run]:
         """Split a text where its font changes. The offsets count UTF-16 code units."""
-        code, first = self[style]
+        code, cell_font = self[style]
         if code.hides_text:
             yield text, Font(is_invisible=True)
             return
         units = text.encode("utf-16-le")
-        starts = [(0, first), *((2 * offset, self._font(font, style)) for offset, font in sorted(map(tuple, changes)))]
+        starts = [
+            (0, cell_font),
+            *((2 * offset, self._font(font, style)) for offset, font in sorted(map(tuple, changes))),
+        ]
         for (start, font), (end, _next) in pairwise([*starts, (len(units), PLAIN)]):
             if start < end:
                 yield units[start:end].decode("utf-16-le", "replace"), font

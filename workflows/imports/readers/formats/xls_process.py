@@ -48,16 +48,16 @@ def parse(content: bytes, max_rows: int) -> dict[str, Any]:
 
 def _styles(book: Any) -> dict[str, Any]:
     colour = book.colour_map.get
-    fonts = [(one.struck_out, one.escapement == _SUPERSCRIPT, colour(one.colour_index)) for one in book.font_list]
+    fonts = [(font.struck_out, font.escapement == _SUPERSCRIPT, colour(font.colour_index)) for font in book.font_list]
     styles = [
         {
-            "font": one.font_index,
-            "format": (one.format_key, getattr(book.format_map.get(one.format_key), "format_str", None)),
-            "fill": colour(one.background.pattern_colour_index) if one.background.fill_pattern else _WHITE,
+            "font": style.font_index,
+            "format": (style.format_key, getattr(book.format_map.get(style.format_key), "format_str", None)),
+            "fill": colour(style.background.pattern_colour_index) if style.background.fill_pattern else _WHITE,
         }
-        for one in book.xf_list
+        for style in book.xf_list
     ]
-    bold = [index for index, one in enumerate(book.font_list) if one.bold or one.weight >= _BOLD_WEIGHT]
+    bold = [index for index, font in enumerate(book.font_list) if font.bold or font.weight >= _BOLD_WEIGHT]
     return {"fonts": fonts, "bold_fonts": bold, "styles": styles}
 
 

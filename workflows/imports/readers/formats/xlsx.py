@@ -33,7 +33,8 @@ _DIGITS: Final = "0123456789"
 _AREA: Final = re.compile(r"\$?([A-Z]{1,3})\$?(\d+):\$?([A-Z]{1,3})\$?(\d+)")
 _LAST_COLUMN: Final = 16_384
 _MOST_AREAS: Final = 100_000
-_MAX_CONDITIONAL: Final = 100  # areas that are checked one by one
+# The maximum number of conditionally formatted areas that are checked individually.
+_MAX_CONDITIONAL: Final = 100
 _NO_SIZE: Final = re.compile(r"0(?:\.0*)?")
 
 _OTHERS: Final = {"ppt": "slides", "visio": "picture"}
@@ -41,17 +42,17 @@ _OTHERS: Final = {"ppt": "slides", "visio": "picture"}
 
 @dataclass(slots=True)
 class Book:
-    """What the cells of all sheets refer to."""
+    """The strings, styles and settings that all sheets of a workbook share."""
 
     texts: list[StoredText] = field(default_factory=list)
     styles: dict[str, Style] = field(default_factory=dict)
     since_1904: bool = False
     is_to_compute: bool = False
-    """It asks Excel to compute it when it is opened, as programs do that write 0 for the value of each formula."""
+    """Whether Excel must recalculate on opening. Programs that store 0 for every formula set this flag."""
 
 
 class SheetParser:
-    """Gathers rows, merged areas and what is hidden."""
+    """Collects the rows, merged areas, and hidden rows and columns of one sheet."""
 
     def __init__(self, book: Book, collector: Collector) -> None:
         self._book, self._collector = book, collector
@@ -72,14 +73,15 @@ class SheetParser:
         self._hidden_by_format: set[tuple[int, int]] = set()
         self._is_formula = self._has_value = False
         self._uncomputed: list[tuple[int, int]] = []
-        self._zeros: set[tuple[int, int]] = set()  # formulas, as long as none has another value
+        # Formula cells that store 0. They count as uncomputed only if no formula has another value.
+        self._zeros: set[tuple[int, int]] = set()
         self._may_be_zeros = book.is_to_compute
 
     def read(self, package: Package, part: str, name: str) -> Sheet:
-        """Return the sheet in a part.
+        """Parse the sheet that is stored in a part of the package.
 
         Raises:
-            FileUnreadable: It is broken or too large.
+            FileUnreadable: The part is damaged or too large.
         """
         package.parse(part, self._start, self._end, self._content.add)
         zeros = self._zeros if self._may_be_zeros else set()
@@ -97,7 +99,7 @@ class SheetParser:
         )
 
     def _may_be_visible(self, mark: Mark) -> bool:
-        """Tell whether a table style or conditional formatting may give white text a background."""
+        """Return whether a table style or conditional formatting may give white text a background."""
         if mark.kind is not MarkKind.INVISIBLE or (mark.row, mark.column) in self._hidden_by_format:
             return False
         if self._has_table_style or len(self._conditional) > _MAX_CONDITIONAL:
@@ -110,8 +112,8 @@ class SheetParser:
     def _start(self, name: str, said: Attributes) -> None:
         kind = self._names[name]
         if kind == "c":
-            place = said.get("r")
-            self._column = self._column_of(place.rstrip(_DIGITS)) if place else self._column + 1
+            reference = said.get("r")
+            self._column = self._column_of(reference.rstrip(_DIGITS)) if reference else self._column + 1
             self._type, self._style = said.get("t", "n"), said.get("s", "0")
             self._is_formula = self._has_value = False
         elif kind in ("v", "t"):
@@ -119,25 +121,25 @@ class SheetParser:
         elif kind == "f":
             self._is_formula = True
         elif kind == "row":
-            place = said.get("r")
-            self._number = small_number(place) or self._number + 1
+            reference = said.get("r")
+            self._number = small_number(reference) or self._number + 1
             self._column, self._values = -1, []
             self._is_hidden = _is_hidden(said, "ht")
         elif kind != "is":
             self._start_other(kind, said)
 
-    def _start_other(self, kind: str, said: Attributes) -> None:
+    def _start_other(self, kind: str, attributes: Attributes) -> None:
         if kind == "col":
-            self._hide(said)
+            self._hide(attributes)
         elif kind == "mergeCell":
-            self._add_area(said.get("ref", ""), self._merged)
+            self._add_area(attributes.get("ref", ""), self._merged)
         elif kind == "conditionalFormatting":
-            for ref in said.get("sqref", "").split():
+            for ref in attributes.get("sqref", "").split():
                 self._add_area(ref if ":" in ref else f"{ref}:{ref}", self._conditional)
         elif kind == "tablePart":
             self._has_table_style = True
         else:
-            self._content.start(kind, said)
+            self._content.start(kind, attributes)
 
     def _end(self, name: str) -> None:
         kind = self._names[name]
@@ -163,7 +165,7 @@ class SheetParser:
             self._content.is_phonetic = False
 
     def _end_of_formula(self, text: StoredText) -> None:
-        """Note a formula without its value; an empty text is one."""
+        """Record a formula that was saved without its result. An empty string is a valid result."""
         if not text and not (self._has_value and self._type in ("str", "inlineStr")):
             self._uncomputed.append((self._number, self._column))
         elif text == "0" and self._type == "n":
@@ -205,29 +207,31 @@ class SheetParser:
             self._hidden_by_format.add((self._number, self._column))
         return self._formatting.number(self._number, self._column, number, style.code, style.font)
 
-    def _column_of(self, named: str) -> int:
-        if named not in self._columns:
+    def _column_of(self, column_letters: str) -> int:
+        """Convert column letters to a zero-based index, which is limited to Excel's last column."""
+        if column_letters not in self._columns:
             column = 0
-            for letter in named[:4].upper():
+            for letter in column_letters[:4].upper():
                 column = column * 26 + ord(letter) - ord("A") + 1
-            self._columns[named] = min(max(column, 1), _LAST_COLUMN) - 1
-        return self._columns[named]
+            self._columns[column_letters] = min(max(column, 1), _LAST_COLUMN) - 1
+        return self._columns[column_letters]
 
-    def _hide(self, said: Attributes) -> None:
-        if _is_hidden(said, "width"):
-            first, last = small_number(said.get("min")), small_number(said.get("max"))
+    def _hide(self, attributes: Attributes) -> None:
+        if _is_hidden(attributes, "width"):
+            first, last = small_number(attributes.get("min")), small_number(attributes.get("max"))
             if first and last:
                 self._hidden_columns.update(range(first - 1, min(last, _LAST_COLUMN)))
 
     def _add_area(self, ref: str, areas: list[Area]) -> None:
-        found = _AREA.fullmatch(ref)
-        if found and len(areas) < _MOST_AREAS:
-            areas.append(Area(int(found[2]), self._column_of(found[1]), int(found[4]), self._column_of(found[3])))
+        match = _AREA.fullmatch(ref)
+        if match and len(areas) < _MOST_AREAS:
+            areas.append(Area(int(match[2]), self._column_of(match[1]), int(match[4]), self._column_of(match[3])))
 
 
 def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Row]:
+    """Clear the given cells, and drop the rows that become empty."""
     emptied = (
-        Row(row.number, [None if (row.number, at) in cells else value for at, value in enumerate(row.values)])
+        Row(row.number, [None if (row.number, column) in cells else value for column, value in enumerate(row.values)])
         for row in rows
     )
     return [row for row in emptied if any(value is not None for value in row.values)]
@@ -238,35 +242,35 @@ def _is_hidden(attributes: Attributes, size: str) -> bool:
 
 
 def read_workbook(package: Package) -> Opened:
-    """Return its sheets.
+    """Return the sheets of a workbook.
 
     Raises:
-        FileUnreadable: It is broken or too large.
+        FileUnreadable: The workbook is damaged or too large.
     """
-    main = next((target for kind, target in related_parts(package, "").values() if kind == "officeDocument"), None)
-    if main is None:
+    main_part = next((target for kind, target in related_parts(package, "").values() if kind == "officeDocument"), None)
+    if main_part is None:
         raise broken("it names no main part")
-    if (kind := _OTHERS.get(main.partition("/")[0])) is not None:
+    if (kind := _OTHERS.get(main_part.partition("/")[0])) is not None:
         raise not_a_list(kind)
-    if not main.endswith(".xml"):
+    if not main_part.endswith(".xml"):
         raise old_format("spreadsheet")  # .xlsb, which only Excel itself reads well
-    book, named = Book(), _sheets(package, main)
-    related = related_parts(package, main)
+    book, workbook_index = Book(), _sheets(package, main_part)
+    related = related_parts(package, main_part)
     for kind, target in related.values():
         if kind == "sharedStrings" and target in package:
             book.texts = read_shared_strings(package, target)
         elif kind == "styles" and target in package:
             book.styles = read_styles(package, target)
-    book.since_1904, book.is_to_compute = named.since_1904, named.is_to_compute
-    return _opened(package, book, named, related)
+    book.since_1904, book.is_to_compute = workbook_index.since_1904, workbook_index.is_to_compute
+    return _opened(package, book, workbook_index, related)
 
 
-def _opened(package: Package, book: Book, named: _Named, related: dict[str, tuple[str, str]]) -> Opened:
+def _opened(package: Package, book: Book, workbook_index: _Named, related: dict[str, tuple[str, str]]) -> Opened:
     collector = Collector()
     sheets, hidden = [], []
-    for name, key, is_visible in named.sheets:
+    for name, key, is_visible in workbook_index.sheets:
         kind, target = related.get(key, ("", ""))
-        if kind != "worksheet":  # others hold charts
+        if kind != "worksheet":  # The other kinds of sheet hold charts.
             continue
         if is_visible:
             sheets.append(SheetParser(book, collector).read(package, target, name))
@@ -276,11 +280,14 @@ def _opened(package: Package, book: Book, named: _Named, related: dict[str, tupl
 
 
 class _Found(Exception):
-    """Ends the parsing of a part."""
+    """Stops the parsing of a part at its first value."""
 
 
 def _has_content(package: Package, part: str) -> bool:
-    """Tell whether a sheet may have anything in it; it is read up to its first value, so its size refuses no file."""
+    """Return whether a sheet may have content.
+
+    Parsing stops at the first value, so a large sheet cannot cause the file to be rejected.
+    """
     names = LocalNames()
 
     def start(name: str, _said: Attributes) -> None:
@@ -296,40 +303,45 @@ def _has_content(package: Package, part: str) -> bool:
 
 @dataclass(slots=True)
 class _Named:
+    """The list of sheets and the settings from the main part of a workbook."""
+
     sheets: list[tuple[str, str, bool]] = field(default_factory=list)
-    """Name, id of the part, and whether people see it."""
+    """The name, relationship ID and visibility of each sheet."""
     is_to_compute: bool = False
     since_1904: bool = False
 
 
-def _sheets(package: Package, main: str) -> _Named:
-    names, found = LocalNames(), _Named()
+def _sheets(package: Package, main_part: str) -> _Named:
+    names, workbook_index = LocalNames(), _Named()
 
     def start(name: str, said: Attributes) -> None:
         if names[name] == "sheet":
             is_visible = said.get("state", "visible") == "visible"
-            found.sheets.append((said.get("name", ""), local(said, "id") or "", is_visible))
+            workbook_index.sheets.append((said.get("name", ""), local(said, "id") or "", is_visible))
         elif names[name] == "calcPr":
-            found.is_to_compute = said.get("fullCalcOnLoad") in TRUE
+            workbook_index.is_to_compute = said.get("fullCalcOnLoad") in TRUE
         elif names[name] == "workbookPr":
-            found.since_1904 = said.get("date1904") in TRUE
+            workbook_index.since_1904 = said.get("date1904") in TRUE
 
-    package.parse(main, start)
-    return found
+    package.parse(main_part, start)
+    return workbook_index
 
 
 def related_parts(package: Package, part: str, *, optional: bool = False) -> dict[str, tuple[str, str]]:
-    """Return the parts that a part refers to, by id: the last word of their kind, and their name."""
+    """Return the type and name of each part that `part` refers to, by relationship ID.
+
+    The type is the last segment of the relationship's type URI.
+    """
     folder, file = posixpath.split(part)
-    names, found = LocalNames(), dict[str, tuple[str, str]]()
+    names, parts = LocalNames(), dict[str, tuple[str, str]]()
 
     def start(name: str, said: Attributes) -> None:
         if names[name] == "Relationship" and said.get("TargetMode") != "External":
             target = said.get("Target", "")
-            whole = target.lstrip("/") if target.startswith("/") else posixpath.normpath(posixpath.join(folder, target))
-            found[said.get("Id", "")] = said.get("Type", "").rpartition("/")[2], whole
+            path = target.lstrip("/") if target.startswith("/") else posixpath.normpath(posixpath.join(folder, target))
+            parts[said.get("Id", "")] = said.get("Type", "").rpartition("/")[2], path
 
     relationships = posixpath.join(folder, "_rels", f"{file}.rels")
     if relationships in package or not optional:
         package.parse(relationships, start)
-    return found
+    return parts

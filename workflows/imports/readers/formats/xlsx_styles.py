@@ -13,7 +13,7 @@ from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Run
 from workflows.imports.readers.formats.zip_archives import LocalNames, Package
 
 TRUE: Final = ("1", "true", "on")
-_MAX_DIGITS: Final = 9  # of rows, columns and references
+_MAX_DIGITS: Final = 9  # Applies to row numbers, column numbers and references.
 _ESCAPED: Final = re.compile("_x([0-9A-Fa-f]{4})_")
 _WHITES: Final = dict.fromkeys(("theme 0", "indexed 1", "indexed 9", "indexed 65"), WHITE)
 
@@ -28,7 +28,7 @@ class StoredFont:
     colour: str = ""
 
     def read(self, element: str, attributes: Attributes) -> None:
-        """Take one property from a child of `<font>` or `<rPr>`."""
+        """Read one property from a child of `<font>` or `<rPr>`."""
         if element == "strike":
             self.is_struck = attributes.get("val", "1") in TRUE
         elif element == "b":
@@ -182,8 +182,8 @@ class _StyleParser:
 
 def _colour(attributes: Attributes) -> str:
     """Return a key that is equal for equal colours, or an empty string for the automatic colour."""
-    named = next((f"{key} {attributes[key]}" for key in ("theme", "indexed") if key in attributes), "")
-    colour = f"#{attributes['rgb'][-6:].lower()}" if "rgb" in attributes else named
+    palette_key = next((f"{key} {attributes[key]}" for key in ("theme", "indexed") if key in attributes), "")
+    colour = f"#{attributes['rgb'][-6:].lower()}" if "rgb" in attributes else palette_key
     return colour + attributes.get("tint", "").strip("0.")
 
 
@@ -194,4 +194,4 @@ def small_number(text: str | None) -> int | None:
 
 def _unescaped(text: str) -> str:
     """Restore the characters that XML cannot hold, which Excel writes as `_x000D_`."""
-    return _ESCAPED.sub(lambda found: chr(int(found[1], 16)), text) if "_x" in text else text
+    return _ESCAPED.sub(lambda match: chr(int(match[1], 16)), text) if "_x" in text else text

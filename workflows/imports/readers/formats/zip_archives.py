@@ -1,4 +1,4 @@
-"""Workbooks are archives of XML: their parts are unpacked and parsed a piece at a time, never written out."""
+"""Reads the XML parts of a zipped workbook. Parts are parsed in chunks and never written to disk."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Package:
         """Read the table of contents.
 
         Raises:
-            FileUnreadable: It is broken, locked or too large.
+            FileUnreadable: The archive is damaged, encrypted or too large.
         """
         try:
             self._archive = Archive(io.BytesIO(content), Budget(Limits(unpacked_bytes=LARGEST), len(content)))
@@ -40,14 +40,14 @@ class Package:
         return list(self._entries)
 
     def size_of(self, name: str) -> int:
-        """Return the bytes that a part says it has; 0 where it lacks."""
+        """Return the declared size of a part in bytes, or 0 if the part is missing."""
         return self._entries[name.lower()].file_size if name in self else 0
 
     def read(self, name: str) -> bytes:
         """Return a part that the package contains.
 
         Raises:
-            FileUnreadable: It is broken or too large.
+            FileUnreadable: The part is damaged or too large.
         """
         try:
             return b"".join(self._archive.content(self._entries[name.lower()]))
@@ -61,41 +61,43 @@ class Package:
         end: Callable[[str], None] | None = None,
         text: Callable[[str], None] | None = None,
     ) -> None:
-        """Tell of the elements of a part; their names are `namespace local` (see `LocalNames`).
+        """Parse a part, and pass its elements and text to the callbacks.
+
+        Element names have the form `namespace local`. See `LocalNames`.
 
         Raises:
-            FileUnreadable: It is broken, declares entities, or is too large.
+            FileUnreadable: The part is missing, damaged or too large, or it declares entities.
         """
         entry = self._entries.get(name.lower())
         if entry is None:
             raise broken(f"its part {name!r} is missing")
         watcher = XmlWatcher(start, end=end, text=text)
         try:
-            for piece in self._archive.content(entry):
-                watcher.feed(piece)
+            for chunk in self._archive.content(entry):
+                watcher.feed(chunk)
             watcher.close()
         except FileRefused as error:
             raise _unreadable(error) from error
 
 
 class LocalNames(dict[str, str]):
-    """The names of elements without their namespaces: those of Strict Open XML are others than the usual ones."""
+    """Caches element names without their namespaces, because Strict Open XML uses different namespaces."""
 
     def __missing__(self, name: str) -> str:
-        self[name] = found = name.rpartition(" ")[2]
-        return found
+        self[name] = local_name = name.rpartition(" ")[2]
+        return local_name
 
 
 def local(attributes: Attributes, name: str) -> str | None:
-    """Return an attribute whatever prefix its namespace has."""
+    """Return the value of an attribute, regardless of its namespace."""
     if name in attributes:
         return attributes[name]
     return next((value for key, value in attributes.items() if key.endswith(f" {name}")), None)
 
 
-def broken(why: str) -> FileUnreadable:
-    """Return the refusal of a damaged workbook."""
-    return FileUnreadable(f"Expected a workbook, but {why}.", reason=Reason.BROKEN)
+def broken(problem: str) -> FileUnreadable:
+    """Return the error for a damaged workbook."""
+    return FileUnreadable(f"Expected a workbook, but {problem}.", reason=Reason.BROKEN)
 
 
 def _unreadable(error: FileRefused) -> FileUnreadable:

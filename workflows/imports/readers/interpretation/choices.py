@@ -13,7 +13,7 @@ Choices = Mapping[str, str]
 
 
 class Aspect(StrEnum):
-    """What a choice decides. The comments give its subject, if it has one, and its values."""
+    """The kind of decision that a choice makes. The comments give its subject, if any, and its values."""
 
     SHEET = "sheet"  # read or skip
     RANGE = "range"  # A3:K120
@@ -82,7 +82,10 @@ class Choice:
     options: Sequence[str] = ()
     """The values that a user can pick from. Without options, the user types the value."""
     basis: str = ""
-    """What the title says about this choice. A correction is remembered for later tables that say the same."""
+    """The part of the title that concerns this choice.
+
+    A correction is remembered for later tables with the same text.
+    """
 
     @property
     def key(self) -> str:
@@ -104,5 +107,5 @@ def split_key(key: str) -> tuple[Aspect, str, str | None]:
 
 def chosen(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
     """Return the user's value; the most specific key wins."""
-    keys = (choice_key(aspect, about, where) for about in (subject, "") for where in (sheet, None))
+    keys = (choice_key(aspect, key_subject, key_sheet) for key_subject in (subject, "") for key_sheet in (sheet, None))
     return next((choices[key] for key in keys if key in choices), None)

@@ -49,16 +49,19 @@ class Interpreter:
         """Record a question, unless its choice already has one."""
         self._questions.setdefault(question.choice.key, question)
 
-    def chosen_role(self, at: Place) -> RowRole | None:
+    def chosen_role(self, place: Place) -> RowRole | None:
         """Return the role that the user has given a row."""
-        value = chosen(self.given, Aspect.ROW, str(at.row), at.sheet) if self.given else None
+        value = chosen(self.given, Aspect.ROW, str(place.row), place.sheet) if self.given else None
         return RowRole(value) if value else None
 
     def result(self, outcome: Outcome) -> Interpretation:
-        """Return what has been collected."""
+        """Return the collected interpretation."""
         return Interpretation(
             tables=[
-                replace(table, columns={at: self._choices.get(one.key, one) for at, one in table.columns.items()})
+                replace(
+                    table,
+                    columns={column: self._choices.get(choice.key, choice) for column, choice in table.columns.items()},
+                )
                 for table in self.tables
             ],
             choices=list(self._choices.values()),

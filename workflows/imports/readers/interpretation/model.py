@@ -13,7 +13,7 @@ from workflows.imports.readers.sheets import Area
 
 
 class RowRole(StrEnum):
-    """What a non-empty row is."""
+    """The role of a non-empty row."""
 
     DATA = "data"  # including the further rows of a record
     HEADING = "heading"  # a title, a header row or the heading of a group
@@ -23,7 +23,7 @@ class RowRole(StrEnum):
 
 
 class CheckKind(StrEnum):
-    """What a file states about its own rows."""
+    """The kind of figure that a file states about its own rows."""
 
     RUNNING_NUMBERS = "running_numbers"
     COUNT = "count"
@@ -42,7 +42,7 @@ class Check:
     tolerance: Decimal = Decimal(0)
     """The difference that the file's rounding can explain."""
     is_partial: bool = False
-    """It covers one group or one year, not the whole table."""
+    """Whether the check covers only one group or one year rather than the whole table."""
 
     @property
     def agrees(self) -> bool:
@@ -67,7 +67,7 @@ class Question:
     """A stable code that selects the wording."""
     facts: Mapping[str, str] = field(default_factory=dict)
     outcomes: Mapping[str, Outcome] = field(default_factory=dict)
-    """What each option would give, where that was computed."""
+    """The outcome of each option, if it was computed."""
 
     @property
     def differing_outcomes(self) -> Mapping[str, Outcome]:
@@ -77,7 +77,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TableLayout:
-    """Where a table is, including its header rows."""
+    """The position and columns of a table, including its header rows."""
 
     sheet: str | None
     range: Area

@@ -21,62 +21,62 @@ _NUMBER: Final = re.compile(r"\s*\(?(\d{1,6})((?:\.\d+)+)?[.)]?\s*")
 
 def stated_count(text: str, nouns: str | Collection[str]) -> int | None:
     """Return the count in a text such as รวม 12 คน. `nouns` is a pattern or a list of the counted words."""
-    counted = nouns if isinstance(nouns, str) else "|".join(nouns)
-    pattern = rf"(?:รวม|จำนวน|ทั้งหมด|ทั้งสิ้น|total)\D{{0,30}}?(\d[\d,]{{0,6}}) ?(?:{counted})"
-    found = re.search(pattern, canonical(text), re.IGNORECASE)
-    return int(found[1].replace(",", "")) if found else None
+    noun_pattern = nouns if isinstance(nouns, str) else "|".join(nouns)
+    pattern = rf"(?:รวม|จำนวน|ทั้งหมด|ทั้งสิ้น|total)\D{{0,30}}?(\d[\d,]{{0,6}}) ?(?:{noun_pattern})"
+    match = re.search(pattern, canonical(text), re.IGNORECASE)
+    return int(match[1].replace(",", "")) if match else None
 
 
 def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: Collection[int]) -> None:
     """Record how many records the running numbers imply. `starts` are the rows where the records begin.
 
-    Call it after setting the roles. Numbered headings and rejected rows are not expected to be records.
+    Call this after the row roles are set. Numbered headings and rejected rows are not expected to be records.
     """
-    sheet, begun = table.sheet.name, set(starts)
+    sheet, start_rows = table.sheet.name, set(starts)
     numbers: list[tuple[int, int]] = []
-    numbered = 0
+    numbered_records = 0
     for row in table.rows:
-        if column < len(row.values) and (found := _NUMBER.fullmatch(shown(row.values[column]))):
-            numbered += row.number in begun
-            if not found[2]:
-                numbers.append((int(found[1]), row.number))
+        if column < len(row.values) and (match := _NUMBER.fullmatch(shown(row.values[column]))):
+            numbered_records += row.number in start_rows
+            if not match[2]:
+                numbers.append((int(match[1]), row.number))
     gaps = _gaps(numbers)
     missing = sum(size for size, _row in gaps)
-    if not numbers or 2 * numbered <= len(begun) or missing > len(numbers):
+    if not numbers or 2 * numbered_records <= len(start_rows) or missing > len(numbers):
         return  # The column holds identifiers, or it numbers groups.
     if gaps:
         unnumbered = set(range(numbers[0][1], numbers[-1][1])).difference(row for _number, row in numbers)
         places = (Place(sheet, row) for row in unnumbered)
         missing -= sum(
-            interpreter.roles.get(at) is RowRole.REJECTED
-            or interpreter.chosen_role(at) in (RowRole.REJECTED, RowRole.NOTE)
-            for at in places
+            interpreter.roles.get(place) is RowRole.REJECTED
+            or interpreter.chosen_role(place) in (RowRole.REJECTED, RowRole.NOTE)
+            for place in places
         )
-        if numbers[-1][0] == len(begun) or _is_selection(
+        if numbers[-1][0] == len(start_rows) or _is_selection(
             table, column, [number for number, _row in numbers], len(gaps)
         ):
-            missing = min(missing, len(begun) - numbered)
+            missing = min(missing, len(start_rows) - numbered_records)
     source = CellRef(sheet, gaps[0][1] if missing > 0 else numbers[-1][1], column)
-    stated = Decimal(numbered + max(missing, 0))
+    stated = Decimal(numbered_records + max(missing, 0))
     interpreter.checks.append(
-        Check(kind=CheckKind.RUNNING_NUMBERS, source=source, stated=stated, read=Decimal(len(begun)))
+        Check(kind=CheckKind.RUNNING_NUMBERS, source=source, stated=stated, read=Decimal(len(start_rows)))
     )
 
 
 def _is_selection(table: Table, column: int, numbers: Sequence[int], gaps: int) -> bool:
-    """Tell whether the numbers are ranks or come from a longer list, so that gaps are expected."""
-    is_rank = any("สำคัญ" in one.heading for one in table.columns if one.at == column)
+    """Return whether the numbers are ranks or come from a longer list, so that gaps are expected."""
+    is_rank = any("สำคัญ" in table_column.heading for table_column in table.columns if table_column.at == column)
     is_shuffled = any(1 < after < before for before, after in pairwise(numbers))
     return is_rank or is_shuffled or numbers[0] > 1 or (gaps > 1 and 4 * gaps > len(numbers))
 
 
 def _gaps(numbers: Sequence[tuple[int, int]]) -> list[tuple[int, int]]:
-    """Return the size and row of each gap. A restart, a typo or another sort order is no gap."""
+    """Return the size and row of each gap. Restarts, typos and other sort orders do not count as gaps."""
     values = [number for number, _row in numbers]
     if values and len(set(values)) == max(values) - min(values) + 1 == len(values):
         return []
-    for at in range(1, len(values) - 1):
-        if values[at + 1] - 1 == values[at - 1] + 1:
-            values[at] = values[at - 1] + 1
+    for index in range(1, len(values) - 1):
+        if values[index + 1] - 1 == values[index - 1] + 1:
+            values[index] = values[index - 1] + 1
     steps = enumerate(pairwise(values), 1)
-    return [(after - before - 1, numbers[at][1]) for at, (before, after) in steps if after > before + 1]
+    return [(after - before - 1, numbers[index][1]) for index, (before, after) in steps if after > before + 1]

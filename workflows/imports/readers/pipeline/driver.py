@@ -42,15 +42,18 @@ _MAX_TRIAL_ROWS: Final = 40_000  # in all trials together
 
 
 def refuse_spending_report(opened: Opened) -> None:
-    """Raise `FileUnreadable` for the report. An office's workbook that only includes a sheet of it passes."""
-    has_provinces, alike = False, 0
+    """Raise `FileUnreadable` if the file is the Comptroller General's spending report.
+
+    An office's workbook that only includes one sheet of the report is accepted.
+    """
+    has_provinces, report_sheets = False, 0
     for sheet in opened.sheets:
-        cells = ["".join(one.split()) for row in sheet.rows[:8] for one in row.values if isinstance(one, str)]
+        cells = ["".join(cell.split()) for row in sheet.rows[:8] for cell in row.values if isinstance(cell, str)]
         text = " ".join(cells)
-        is_provinces = "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(mark in text for mark in _MARKS)
-        has_provinces |= is_provinces
-        alike += is_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text
-    if has_provinces and 2 * alike > len(opened.sheets):
+        lists_provinces = "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(phrase in text for phrase in _MARKS)
+        has_provinces |= lists_provinces
+        report_sheets += lists_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text
+    if has_provinces and 2 * report_sheets > len(opened.sheets):
         message = "Expected an office's list, but the file is the Comptroller General's spending report."
         raise FileUnreadable(message, reason=Reason.SPENDING_REPORT)
 
@@ -60,13 +63,15 @@ def account_for_rows(
 ) -> list[Finding]:
     """Complete the roles that a reader has set. Return findings for the rows and sheets that nothing explains."""
     roles = interpreter.roles
-    for at in starts:
-        roles.setdefault(at, RowRole.DATA)
+    for place in starts:
+        roles.setdefault(place, RowRole.DATA)
     for finding in findings:
         if finding.at and finding.code in _IMPLIED:
             roles.setdefault(finding.at, _IMPLIED[finding.code])
     reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
-    used = {at.sheet for at, role in roles.items() if role is RowRole.DATA}.union(at.sheet for at in starts) - reported
+    used = {place.sheet for place, role in roles.items() if role is RowRole.DATA}.union(
+        place.sheet for place in starts
+    ) - reported
     if any(finding.code is Code.OTHER_AREAS for finding in findings):  # These tables were read, then left out.
         used |= {table.sheet for table in interpreter.tables} - reported
     added: list[Finding] = []
@@ -74,37 +79,39 @@ def account_for_rows(
         if sheet.name in used:
             added += _account(sheet, interpreter)
             continue
-        for at in (Place(sheet.name, row.number) for row in sheet.rows):
-            if roles.get(at, RowRole.DATA) is RowRole.DATA:
-                roles[at] = RowRole.REJECTED
+        for place in (Place(sheet.name, row.number) for row in sheet.rows):
+            if roles.get(place, RowRole.DATA) is RowRole.DATA:
+                roles[place] = RowRole.REJECTED
         if sheet.rows and sheet.name not in reported:
             added.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
     return added
 
 
 def _account(sheet: Sheet, interpreter: Interpreter) -> Iterable[Finding]:
+    """Give each remaining row of a sheet a role, and yield findings for unused and excluded rows."""
     roles = interpreter.roles
     top = min((table.range.first_row for table in interpreter.tables if table.sheet == sheet.name), default=0)
     area = parse_range(chosen(interpreter.given, Aspect.RANGE, sheet=sheet.name) or "")
     excluded = []
     for row in sheet.rows:
-        at = Place(sheet.name, row.number)
-        wanted = interpreter.chosen_role(at)
-        if wanted and wanted is not RowRole.DATA:
-            roles.setdefault(at, wanted)
-            if wanted is RowRole.REJECTED:
+        place = Place(sheet.name, row.number)
+        chosen_role = interpreter.chosen_role(place)
+        if chosen_role and chosen_role is not RowRole.DATA:
+            roles.setdefault(place, chosen_role)
+            if chosen_role is RowRole.REJECTED:
                 excluded.append(str(row.number))
-        elif at not in roles:
-            roles[at] = _unclaimed_role(row, is_above=row.number < top)
-            if roles[at] is RowRole.REJECTED and area and not area.first_row <= row.number <= area.last_row:
+        elif place not in roles:
+            roles[place] = _unclaimed_role(row, is_above=row.number < top)
+            if roles[place] is RowRole.REJECTED and area and not area.first_row <= row.number <= area.last_row:
                 excluded.append(str(row.number))
-            elif roles[at] is RowRole.REJECTED:
-                yield Finding(code=Code.ROW_UNUSED, at=at, text="…")  # Its cells may hold personal data.
+            elif roles[place] is RowRole.REJECTED:
+                yield Finding(code=Code.ROW_UNUSED, at=place, text="…")  # Its cells may hold personal data.
     if excluded:
         yield Finding(code=Code.ROWS_EXCLUDED, sheet=sheet.name, text=listed(excluded))
 
 
 def _unclaimed_role(row: Row, *, is_above: bool) -> RowRole:
+    """Guess the role of a row that the reader did not use. `is_above` means above the first table."""
     texts = [shown(value).strip() for value in row.values if not says_nothing(value)]
     has_number = any(read_number(text) is not None for text in texts)
     if is_above and (len(texts) <= _MAX_TITLE_CELLS or not has_number):
@@ -119,7 +126,7 @@ class Located(Protocol):
 
     @property
     def at(self) -> Place:
-        """The row where it begins."""
+        """The row where the record begins."""
 
 
 Line = TypeVar("Line", bound=Located)
@@ -150,30 +157,30 @@ def interpret(
     """
     opened = open_file(content) if isinstance(content, bytes) else content
     refuse_spending_report(opened)
-    given = validated(choices or {}, opened)
+    user_choices = validated(choices or {}, opened)
 
     @lru_cache(maxsize=2)
-    def run(*changes: tuple[str, str]) -> Reading[Line]:
-        return _one_pass(opened, Interpreter(given | dict(changes)), read, keeps_status=keeps_status)
+    def read_with(*changes: tuple[str, str]) -> Reading[Line]:
+        return _one_pass(opened, Interpreter(user_choices | dict(changes)), read, keeps_status=keeps_status)
 
     def attempt(changes: Choices) -> Interpretation:
         try:
-            return run(*changes.items()).interpretation
+            return read_with(*changes.items()).interpretation
         except FileUnreadable:
             return Interpretation()
 
-    first = run()
-    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first.interpretation.roles)))
-    search = Search(first.interpretation, given, attempt, passes)
+    first_reading = read_with()
+    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first_reading.interpretation.roles)))
+    search = Search(first_reading.interpretation, user_choices, attempt, passes)
     result = search.run()
-    best = run(*search.settled.items()) if search.settled else first
+    best = read_with(*search.settled.items()) if search.settled else first_reading
     starts = {line.at for line in best.lines}
-    continued = [at for at, role in result.roles.items() if role is RowRole.DATA and at not in starts]
+    continued = [place for place, role in result.roles.items() if role is RowRole.DATA and place not in starts]
     result = replace(result, continued_rows=continued)
     findings = [
         *best.findings,
         *_assumptions(result),
-        *_unused(given, result),
+        *_unused(user_choices, result),
         *map(question_finding, result.questions),
     ]
     return replace(best, findings=findings, interpretation=result)
@@ -182,8 +189,8 @@ def interpret(
 def question_finding(question: Question) -> Finding:
     """Return the finding of a question. Its `field` is the key that answers it."""
     choice, source = question.choice, question.choice.source
-    at = Place(source.sheet, source.row) if source and source.row else None
-    return Finding(code=Code.QUESTION, at=at, sheet=choice.sheet, field=choice.key, kind=question.reason)
+    place = Place(source.sheet, source.row) if source and source.row else None
+    return Finding(code=Code.QUESTION, at=place, sheet=choice.sheet, field=choice.key, kind=question.reason)
 
 
 def _one_pass(
@@ -193,6 +200,7 @@ def _one_pass(
     *,
     keeps_status: bool,
 ) -> Reading[Line]:
+    """Read the file once, then add the findings and filter the questions in the way all readers share."""
     prepared, skipped = prepare(opened, interpreter, keeps_status=keeps_status)
     unread = [*file_findings(opened), *skipped]
     try:
@@ -209,17 +217,31 @@ def _one_pass(
     findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
     result = interpreter.result(Outcome(len(reading.lines), reading.baht))
     findings += list(unused_columns(prepared, result, findings))
-    unused = {one.sheet for one in findings if one.sheet and one.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
-    questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
-    questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]
-    repeated = {one.sheet for one in findings if one.code is Code.REPEATED_SHEET}
-    questions = [one for one in questions if one.choice.sheet not in repeated or one.choice.aspect is Aspect.SHEET]
+    unused_sheets = {
+        finding.sheet
+        for finding in findings
+        if finding.sheet and finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)
+    }
+    questions = [
+        question
+        for question in result.questions
+        if question.choice.sheet not in unused_sheets or _can_add_rows(question)
+    ]
+    questions += [
+        question for question in interpreter.unrecognised if _sheet_choice(interpreter, question.choice.sheet) == "read"
+    ]
+    repeated = {finding.sheet for finding in findings if finding.code is Code.REPEATED_SHEET}
+    questions = [
+        question
+        for question in questions
+        if question.choice.sheet not in repeated or question.choice.aspect is Aspect.SHEET
+    ]
     checks = [check for check in result.checks if check.source.sheet not in repeated]
     findings = [
-        replace(one, code=Code.SHEET_SKIPPED)
-        if one.code is Code.SHEET_UNUSED and _sheet_choice(interpreter, one.sheet) == "skip"
-        else one
-        for one in findings
+        replace(finding, code=Code.SHEET_SKIPPED)
+        if finding.code is Code.SHEET_UNUSED and _sheet_choice(interpreter, finding.sheet) == "skip"
+        else finding
+        for finding in findings
     ]
     return replace(reading, findings=findings, interpretation=replace(result, questions=questions, checks=checks))
 
@@ -240,28 +262,36 @@ def _sheet_choice(interpreter: Interpreter, sheet: str | None) -> str | None:
 
 def _assumptions(result: Interpretation) -> list[Finding]:
     """Report once each area and unit of money that the file does not state."""
-    asked = {question.choice.key for question in result.questions}
-    assumed = (one for one in result.choices if one.origin is Origin.ASSUMED and one.key not in asked)
-    values = dict.fromkeys((one.aspect, one.value) for one in assumed if one.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
+    asked_keys = {question.choice.key for question in result.questions}
+    assumed = (choice for choice in result.choices if choice.origin is Origin.ASSUMED and choice.key not in asked_keys)
+    values = dict.fromkeys(
+        (choice.aspect, choice.value) for choice in assumed if choice.aspect in (Aspect.AREA, Aspect.MONEY_UNIT)
+    )
     return [Finding(code=Code.ASSUMED, kind=aspect, text=value) for aspect, value in values]
 
 
-def _unused(given: Choices, result: Interpretation) -> Iterator[Finding]:
-    """Report the choices that had no effect. They are no errors, because one correction can outdate another."""
-    if not given:
+def _unused(user_choices: Choices, result: Interpretation) -> Iterator[Finding]:
+    """Report the choices that had no effect.
+
+    They are not errors, because one correction can make another obsolete.
+    """
+    if not user_choices:
         return
     applied = {
-        choice_key(one.aspect, subject, sheet)
-        for one in result.choices
-        if one.aspect not in VALUES or not one.options or one.value in one.options
-        for subject in (one.subject, "")
-        for sheet in (one.sheet, None)
+        choice_key(choice.aspect, subject, sheet)
+        for choice in result.choices
+        if choice.aspect not in VALUES or not choice.options or choice.value in choice.options
+        for subject in (choice.subject, "")
+        for sheet in (choice.sheet, None)
     }
-    sheets = {at.sheet for at in result.roles}
-    for key, value in given.items():
+    sheets = {place.sheet for place in result.roles}
+    for key, value in user_choices.items():
         aspect, subject, sheet = split_key(key)
         if aspect is Aspect.ROW:
-            is_used = any(result.roles.get(Place(one, int(subject))) == value for one in ([sheet] if sheet else sheets))
+            is_used = any(
+                result.roles.get(Place(sheet_name, int(subject))) == value
+                for sheet_name in ([sheet] if sheet else sheets)
+            )
         else:
             is_used = key in applied
         if not is_used:

@@ -49,15 +49,15 @@ class TableKind:
     ignored: str | None = None
     """The field that the reader gets for a column that the user ignores."""
     worded: Collection[str] = ()
-    """The fields besides `required` that hold words. If there are any, the headings are compared with their cells."""
+    """The fields besides `required` that hold text. If there are any, the headings are checked against their cells."""
 
 
 def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> list[Table]:
     """Return the tables to read, without the rows that the user has excluded."""
     if not sheet.rows:
         return []
-    use = Choice(aspect=Aspect.SHEET, sheet=sheet.name, value="read", options=VALUES[Aspect.SHEET])
-    if interpreter.decide(use).value == "skip":
+    sheet_choice = Choice(aspect=Aspect.SHEET, sheet=sheet.name, value="read", options=VALUES[Aspect.SHEET])
+    if interpreter.decide(sheet_choice).value == "skip":
         return []
     tables, is_detected = _find(sheet, interpreter, kind)
     tables = [_with_choices(table, interpreter, kind) for table in _with_suffixes(tables)]
@@ -67,27 +67,27 @@ def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> lis
     _record(tables, interpreter, kind)
     if is_detected or any(_is_readable(table, kind) for table in tables):
         return tables
-    interpreter.decide(replace(use, value="skip", origin=Origin.ASSUMED))
+    interpreter.decide(replace(sheet_choice, value="skip", origin=Origin.ASSUMED))
     interpreter.unrecognised += [question for table in tables if (question := _missing_column(table, kind))]
     return []
 
 
 def refine_columns(interpreter: Interpreter, table: Table, meanings: Mapping[int, str]) -> None:
     """Record the meanings that a reader has derived from the cells of columns."""
-    for at, meaning in meanings.items():
-        interpreter.decide(_column_choice(table, at, meaning, ()))
+    for position, meaning in meanings.items():
+        interpreter.decide(_column_choice(table, position, meaning, ()))
 
 
-def with_said(opened: Opened, kind: TableKind, said: Said | None, choices: Choices | None) -> Choices:
-    """Return the choices together with column meanings that are given by heading."""
-    if not said:
+def with_said(opened: Opened, kind: TableKind, meanings: Said | None, choices: Choices | None) -> Choices:
+    """Add to the choices the column meanings that are given by heading. Existing choices win."""
+    if not meanings:
         return choices or {}
     return {
-        choice_key(Aspect.COLUMN, table.subject(column.at), sheet.name): said[key]
+        choice_key(Aspect.COLUMN, table.subject(column.at), sheet.name): meanings[key]
         for sheet in opened.sheets
         for table in _with_suffixes(kind.detect(sheet) or guessed_tables(sheet, kind.field_of))
         for key, column in keyed(table).items()
-        if key in said and not chosen(choices or {}, Aspect.COLUMN, table.subject(column.at), sheet.name)
+        if key in meanings and not chosen(choices or {}, Aspect.COLUMN, table.subject(column.at), sheet.name)
     } | dict(choices or {})
 
 
@@ -95,19 +95,21 @@ def _find(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> tuple[list
     """Return the tables, and whether their headings were recognised."""
     area = parse_range(chosen(interpreter.given, Aspect.RANGE, sheet=sheet.name) or "")
     header = chosen(interpreter.given, Aspect.HEADER_ROWS, sheet=sheet.name)
-    numbers = parse_rows(header or "")
+    header_rows = parse_rows(header or "")
     roles = {row.number: role for row in sheet.rows if (role := interpreter.chosen_role(Place(sheet.name, row.number)))}
-    visible = _visible(sheet, area, numbers, roles) if area or roles else sheet
+    visible = _visible(sheet, area, header_rows, roles) if area or roles else sheet
     tables = kind.detect(visible) if visible.rows else []
-    if header and not (tables and list(tables[0].header_rows) == list(numbers)):
+    if header and not (tables and list(tables[0].header_rows) == list(header_rows)):
         tables = []
     is_detected = bool(tables)
     if not tables:
-        tables = [table_below(visible, kind.field_of, numbers)] if header else guessed_tables(visible, kind.field_of)
+        tables = (
+            [table_below(visible, kind.field_of, header_rows)] if header else guessed_tables(visible, kind.field_of)
+        )
     if forced := [row for row in visible.rows if roles.get(row.number) in (RowRole.DATA, RowRole.TOTAL)]:
         tables = _with_rows(tables, forced)
     if area:
-        tables = [replace(one, rows=[row for row in one.rows if row.number >= area.first_row]) for one in tables]
+        tables = [replace(table, rows=[row for row in table.rows if row.number >= area.first_row]) for table in tables]
     return tables, is_detected
 
 
@@ -116,18 +118,18 @@ def _visible(sheet: Sheet, area: Area | None, header: range, roles: Mapping[int,
     rows = [row for row in sheet.rows if roles.get(row.number) not in _REMOVED]
     if area is None:
         return replace(sheet, rows=rows)
-    kept: list[Row] = []
+    cropped_rows: list[Row] = []
     top = min([area.first_row, *header])
     for row in rows:
         if area.first_row <= row.number <= area.last_row or row.number in header:
             values = [*[None] * area.first_column, *row.values[area.first_column : area.last_column + 1]]
             if any(value not in (None, "") for value in values):
-                kept.append(Row(row.number, values))
+                cropped_rows.append(Row(row.number, values))
         elif row.number < top and sum(value not in (None, "") for value in row.values) == 1:
-            kept.append(row)
+            cropped_rows.append(row)
         elif row.number < top:
-            kept.clear()
-    return replace(sheet, rows=kept)
+            cropped_rows.clear()
+    return replace(sheet, rows=cropped_rows)
 
 
 def _with_rows(tables: Sequence[Table], rows: Sequence[Row]) -> list[Table]:
@@ -135,34 +137,47 @@ def _with_rows(tables: Sequence[Table], rows: Sequence[Row]) -> list[Table]:
     result = list(tables)
     present = {row.number for table in tables for row in table.rows}
     for row in (row for row in rows if tables and row.number not in present):
-        index = max((at for at, one in enumerate(tables) if min(one.header_rows, default=0) < row.number), default=0)
-        result[index] = replace(result[index], rows=sorted([*result[index].rows, row], key=lambda one: one.number))
+        index = max(
+            (table_index for table_index, table in enumerate(tables) if min(table.header_rows, default=0) < row.number),
+            default=0,
+        )
+        result[index] = replace(
+            result[index], rows=sorted([*result[index].rows, row], key=lambda table_row: table_row.number)
+        )
     return result
 
 
 def _with_suffixes(tables: Sequence[Table]) -> list[Table]:
-    """Give each further table with other headings its own column keys. Printed pages share theirs."""
+    """Give each further table with different headings its own column keys.
+
+    Tables with the same headings, such as printed pages, share their keys.
+    """
     suffixes: dict[tuple[tuple[int, str], ...], str] = {}
     result = []
     for table in tables:
         headings = tuple((column.at, plain_heading(column.heading)) for column in table.columns)
-        own = "" if table.header_rows == tables[0].header_rows else str(min(table.header_rows, default=""))
-        result.append(replace(table, key_suffix=suffixes.setdefault(headings, own)))
+        suffix = "" if table.header_rows == tables[0].header_rows else str(min(table.header_rows, default=""))
+        result.append(replace(table, key_suffix=suffixes.setdefault(headings, suffix)))
     return result
 
 
 def _with_choices(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+    """Apply the column meanings that the user chose, and ask about those that the reader does not know."""
     if not interpreter.given:
         return table
     meanings = {}
-    for at in table.positions():
-        value = chosen(interpreter.given, Aspect.COLUMN, table.subject(at), table.sheet.name)
+    for position in table.positions():
+        value = chosen(interpreter.given, Aspect.COLUMN, table.subject(position), table.sheet.name)
         if value is None:
             continue
-        if value in (*kind.fields, IGNORE, kind.ignored) or value.startswith(OF_YEAR) or at in table.of_field(value):
-            meanings[at] = value
+        if (
+            value in (*kind.fields, IGNORE, kind.ignored)
+            or value.startswith(OF_YEAR)
+            or position in table.of_field(value)
+        ):
+            meanings[position] = value
         else:
-            choice = _column_choice(table, at, IGNORE, kind.fields)
+            choice = _column_choice(table, position, IGNORE, kind.fields)
             interpreter.add_question(Question(choice=choice, reason="unknown_meaning", facts={"text": value}))
     return with_meanings(table, meanings, kind.ignored)
 
@@ -188,9 +203,13 @@ def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind
     if interpreter.chosen_role(Place(sheet, header)):
         return table
     proposal = Choice(
-        aspect=Aspect.OTHER_TABLE, subject=str(header), sheet=sheet, value="skip", source=CellRef(sheet, header),
+        aspect=Aspect.OTHER_TABLE,
+        subject=str(header),
+        sheet=sheet,
+        value="skip",
+        source=CellRef(sheet, header),
         options=VALUES[Aspect.OTHER_TABLE],
-    )  # fmt: skip
+    )
     below = table.rows[index + 1 :]
     if interpreter.ask(proposal, "other_table").value == "skip":
         below = [row for row in below if interpreter.chosen_role(Place(sheet, row.number))]
@@ -199,17 +218,19 @@ def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind
 
 def _is_readable(table: Table, kind: TableKind) -> bool:
     is_confirmed = any(column.is_chosen and column.field == kind.required for column in table.columns)
-    return is_confirmed or kind.is_enough({one.field for one in table.columns if one.field and not one.is_hidden})
+    return is_confirmed or kind.is_enough(
+        {column.field for column in table.columns if column.field and not column.is_hidden}
+    )
 
 
-def _column_choice(table: Table, at: int, value: str, fields: Sequence[str]) -> Choice:
+def _column_choice(table: Table, position: int, value: str, fields: Sequence[str]) -> Choice:
     return Choice(
         aspect=Aspect.COLUMN,
-        subject=table.subject(at),
+        subject=table.subject(position),
         sheet=table.sheet.name,
         value=value,
         origin=Origin.FILE if table.header_rows and value != IGNORE else Origin.ASSUMED,
-        source=table.heading_cell(at),
+        source=table.heading_cell(position),
         options=tuple(dict.fromkeys([*fields, value, IGNORE])) if fields else (),
     )
 
@@ -223,7 +244,8 @@ def _record(tables: Sequence[Table], interpreter: Interpreter, kind: TableKind) 
             continue
         fields = {column.at: column.field for column in table.columns if column.field != kind.ignored}
         columns = {
-            at: interpreter.decide(_column_choice(table, at, fields.get(at) or IGNORE, kind.fields)) for at in positions
+            position: interpreter.decide(_column_choice(table, position, fields.get(position) or IGNORE, kind.fields))
+            for position in positions
         }
         area = Area(min(numbers), positions[0], max(numbers), positions[-1])
         layouts.append(TableLayout(sheet=name, range=area, header_rows=table.header_rows, columns=columns))
@@ -243,13 +265,13 @@ def _missing_column(table: Table, kind: TableKind) -> Question | None:
     """Propose the unknown column with the most varied text as the required one."""
     known = {column.at for column in table.columns if column.field or column.is_chosen}
 
-    def letters_in(at: int) -> int:
-        values = {row.values[at] for row in table.rows if at < len(row.values)}
+    def count_letters(position: int) -> int:
+        values = {row.values[position] for row in table.rows if position < len(row.values)}
         return sum(sum(map(str.isalpha, value)) for value in values if isinstance(value, str))
 
-    candidates = table.of_field(kind.required) or [at for at in table.positions() if at not in known]
-    best = max(candidates, key=letters_in, default=None)
-    if best is None or not letters_in(best):
+    candidates = table.of_field(kind.required) or [position for position in table.positions() if position not in known]
+    best = max(candidates, key=count_letters, default=None)
+    if best is None or not count_letters(best):
         return None
     choice = _column_choice(table, best, kind.required, kind.fields)
     return Question(choice=replace(choice, origin=Origin.ASSUMED), reason="missing_column")
@@ -266,20 +288,21 @@ def other_header(table: Table, field_of: FieldOf, required: str) -> int | None:
         above, row = table.rows[index - 1], table.rows[index]
         if not _follows_break(above, row):
             continue
-        texts = {at: text for at, value in enumerate(row.values) if (text := shown(value).strip())}
-        words = list(texts.values())
-        if any(len(text) > _MAX_HEADING or read_number(text) is not None for text in words):
+        texts = {position: text for position, value in enumerate(row.values) if (text := shown(value).strip())}
+        cells = list(texts.values())
+        if any(len(text) > _MAX_HEADING or read_number(text) is not None for text in cells):
             continue
-        known = {at: field for at, text in texts.items() if (field := field_of(plain_heading(text)))}
-        if len(set(known.values())) < _MIN_KNOWN or is_note(words) or is_signature(words, is_signed=False):
+        known = {position: field for position, text in texts.items() if (field := field_of(plain_heading(text)))}
+        if len(set(known.values())) < _MIN_KNOWN or is_note(cells) or is_signature(cells, is_signed=False):
             continue
-        if any(at in texts and known.get(at) != required for at in table.of_field(required)) and (
-            2 * len(known) > len(texts) or any(fields.get(at) == field for at, field in known.items())
+        if any(position in texts and known.get(position) != required for position in table.of_field(required)) and (
+            2 * len(known) > len(texts) or any(fields.get(position) == field for position, field in known.items())
         ):
             return index
     return None
 
 
 def _follows_break(above: Row, row: Row) -> bool:
+    """Return whether a row follows an empty row, a title or a total."""
     filled = list(filter(None, above.values))
     return above.number + 1 < row.number or len(filled) <= 1 or TOTAL.match(str(filled[0])) is not None

@@ -1,4 +1,4 @@
-"""Sheets that only repeat others: a list of all beside those of the offices."""
+"""Finds sheets that only repeat other sheets, such as a combined list beside each office's list."""
 
 from __future__ import annotations
 
@@ -10,28 +10,31 @@ from typing import Final
 from workflows.imports.readers.findings import Code, Finding, Place
 
 OF_ALL: Final = re.compile("รวม|สรุป|ทั้งหมด|(?<![a-z])(?:over)?all(?![a-z])|summary", re.IGNORECASE)
-"""In the name of such a sheet."""
-_FEWEST: Final = 3  # lines of a sheet that can repeat others
+"""Matches the name of a sheet that combines other sheets."""
+_FEWEST: Final = 3  # A sheet with fewer records is never treated as a repetition.
 
 
-def repeated_sheets(known_by: Iterable[tuple[Place, Hashable]]) -> set[str]:
-    """Return the sheets whose lines all stand on others, too; each line comes with what it is known by."""
+def repeated_sheets(records: Iterable[tuple[Place, Hashable]]) -> set[str]:
+    """Return the sheets whose records all appear on other sheets too.
+
+    `records` gives the place and the identifying key of each record.
+    """
     sheets: dict[str, set[Hashable]] = {}
-    for at, key in known_by:
-        if at.sheet is not None:
-            sheets.setdefault(at.sheet, set()).add(key)
-    seen = Counter(line for lines in sheets.values() for line in lines)
-    found: set[str] = set()
-    last_first = list(sheets)[::-1]
-    for name in sorted(last_first, key=lambda name: OF_ALL.search(name) is None):
-        lines = sheets[name]
-        if len(lines) >= _FEWEST and all(seen[line] > 1 for line in lines):
-            seen.subtract(lines)
-            found.add(name)
-    return found
+    for place, key in records:
+        if place.sheet is not None:
+            sheets.setdefault(place.sheet, set()).add(key)
+    occurrences = Counter(record_key for record_keys in sheets.values() for record_key in record_keys)
+    repeated: set[str] = set()
+    reversed_names = list(sheets)[::-1]
+    for name in sorted(reversed_names, key=lambda name: OF_ALL.search(name) is None):
+        record_keys = sheets[name]
+        if len(record_keys) >= _FEWEST and all(occurrences[record_key] > 1 for record_key in record_keys):
+            occurrences.subtract(record_keys)
+            repeated.add(name)
+    return repeated
 
 
 def without_sheets(findings: Iterable[Finding], repeated: Collection[str]) -> list[Finding]:
-    """Return the findings of the other sheets, and that these were left out."""
-    told = [finding for finding in findings if (finding.at.sheet if finding.at else finding.sheet) not in repeated]
-    return told + [Finding(code=Code.REPEATED_SHEET, sheet=sheet) for sheet in sorted(repeated)]
+    """Replace the findings of each repeated sheet with one finding that the sheet was skipped."""
+    remaining = [finding for finding in findings if (finding.at.sheet if finding.at else finding.sheet) not in repeated]
+    return remaining + [Finding(code=Code.REPEATED_SHEET, sheet=sheet) for sheet in sorted(repeated)]

@@ -21,12 +21,15 @@ from workflows.imports.readers.tables import Table
 
 _NUMBER: Final = re.compile(r"\d{1,5}")
 _RUNNING: Final = re.compile(r"\s*\(?\d[\d.]*\)?\s*")
-_FULL: Final = 2  # cells
+_FULL: Final = 2
 _IN_BRACKETS: Final = re.compile(r"\((?=\s*\d)")
 
 
 class RowTally:
-    """The rows of one sheet. A stated count can mean lines or distinct records, with or without the rejected ones."""
+    """Counts the records of one sheet.
+
+    A count that the sheet states can mean imported lines or distinct records, with or without the rejected ones.
+    """
 
     def __init__(self, sheet: Sheet, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
@@ -69,8 +72,8 @@ class RowTally:
     def check(self, tables: Sequence[Table], nouns: str, total_nouns: str = "") -> None:
         """Check running numbers and counts. `nouns` follow a count anywhere, `total_nouns` only in a total row."""
         for table in tables:
-            for at in table.of_field("number")[:1]:
-                check_numbers(self.interpreter, table, at, self._starts(table, at))
+            for column in table.of_field("number")[:1]:
+                check_numbers(self.interpreter, table, column, self._starts(table, column))
             self._boundaries |= {cell.row: RowRole.HEADING for cell, _text in table.titles if cell.row}
         rows = [row for row in self._sheet.rows if row.number in self._boundaries]
         figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
@@ -82,87 +85,104 @@ class RowTally:
 
     def totals(self) -> tuple[int, ...]:
         """Return each number that a count of the whole sheet can mean, beginning with its lines."""
-        return tuple(one.total() for one in self._measures())
+        return tuple(counter.total() for counter in self._measures())
 
     def _measures(self) -> tuple[Counter[int], ...]:
+        """Return the counts by row: lines, distinct records, and both again with the rejected rows."""
         roles, name = self.interpreter.roles, self._sheet.name
         rejected = self._rejected | Counter(
-            at.row for at, role in roles.items() if role is RowRole.REJECTED and at.sheet == name
+            place.row for place, role in roles.items() if role is RowRole.REJECTED and place.sheet == name
         )
         return self._lines, self._distinct, self._lines + rejected, self._distinct + rejected
 
-    def _starts(self, table: Table, at: int) -> list[int]:
-        """Return the records that need a running number. A full row that only lacks its number raises no doubt."""
+    def _starts(self, table: Table, column: int) -> list[int]:
+        """Return the rows that need a running number. A full row that only lacks its number is accepted."""
         rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
         widths = {row.number: len(row.values) - row.values.count(None) for row in rows}
-        numbered = {row.number for row in rows if at < len(row.values) and _RUNNING.fullmatch(shown(row.values[at]))}
-        full = min((widths[number] for number in numbered), default=0) - 1
+        numbered = {
+            row.number for row in rows if column < len(row.values) and _RUNNING.fullmatch(shown(row.values[column]))
+        }
+        full_width = min((widths[number] for number in numbered), default=0) - 1
         merged = filled_down(self._sheet)
         return [
-            one for one in widths if one in numbered or (widths[one] < min(full, _FULL) and (one, at) not in merged)
+            number
+            for number in widths
+            if number in numbered or (widths[number] < min(full_width, _FULL) and (number, column) not in merged)
         ]
 
     def _figure_columns(self, tables: Sequence[Table]) -> set[int]:
         """Return the columns whose total is a sum of figures or ticks, not a count of rows."""
         return {
-            at
+            column
             for table in tables
             for row in table.rows
             if row.number in self._lines
-            for at, text in enumerate(map(shown, row.values))
+            for column, text in enumerate(map(shown, row.values))
             if (len(text) == 1 or text.replace(",", "").replace(".", "").isdecimal())
-            and at not in table.of_field("number")
+            and column not in table.of_field("number")
         }
 
     def _stated(self, row: Row, nouns: str, total_nouns: str, figures: Collection[int]) -> tuple[int, int] | None:
         """Return the count that a heading or total states, and its column."""
-        visible = (at for at in range(len(row.values)) if at not in self._sheet.hidden_columns)
-        texts = {at: text for at in visible if (text := shown(row.values[at]).strip())}
-        texts = {at: text for at, text in texts.items() if at not in figures or not text[0].isdigit()}
-        whole = " ".join(texts.values())
+        visible = (column for column in range(len(row.values)) if column not in self._sheet.hidden_columns)
+        texts = {column: text for column in visible if (text := shown(row.values[column]).strip())}
+        texts = {column: text for column, text in texts.items() if column not in figures or not text[0].isdigit()}
+        row_text = " ".join(texts.values())
         if self._boundaries[row.number] is RowRole.HEADING:
-            count = stated_count(_IN_BRACKETS.sub("(รวม", whole), nouns)
-        elif (count := stated_count(whole, total_nouns)) is None:
-            bare = [text for text in texts.values() if _NUMBER.fullmatch(text)]
-            count = int(bare[0]) if len(bare) == 1 and whole.endswith(bare[0]) else None
-        with_digits = (at for at, text in texts.items() if any(map(str.isdigit, text)))
+            count = stated_count(_IN_BRACKETS.sub("(รวม", row_text), nouns)
+        elif (count := stated_count(row_text, total_nouns)) is None:
+            bare_numbers = [text for text in texts.values() if _NUMBER.fullmatch(text)]
+            count = int(bare_numbers[0]) if len(bare_numbers) == 1 and row_text.endswith(bare_numbers[0]) else None
+        with_digits = (column for column, text in texts.items() if any(map(str.isdigit, text)))
         return None if count is None else (int(count), next(with_digits, min(texts)))
 
     def _check_counts(self, stated: dict[int, tuple[int, int]]) -> None:
-        """A total counts the rows up to some heading or total above it; a heading, down to one below it."""
-        measures = self._measures()
-        numbers = [0, *sorted(set(self._boundaries).union(*measures))]
+        """Add a check for each stated count.
+
+        A total covers the rows back to any earlier heading or total. A heading covers the rows down to any later one.
+        """
+        counters = self._measures()
+        numbers = [0, *sorted(set(self._boundaries).union(*counters))]
         edges = [0, *sorted(self._boundaries), numbers[-1]]
-        sums = [dict(zip(numbers, accumulate(one[number] for number in numbers), strict=True)) for one in measures]
-        edge_at = [{one[edge]: edge for edge in edges} for one in sums]
-        lines, whole = sums[0], self._lines.total()
+        running_sums = [
+            dict(zip(numbers, accumulate(counter[number] for number in numbers), strict=True)) for counter in counters
+        ]
+        edges_by_sum = [{running_sum[edge]: edge for edge in edges} for running_sum in running_sums]
+        lines, total_lines = running_sums[0], self._lines.total()
         for index, number in enumerate(edges[1:-1], 1):
             if number not in stated:
                 continue
             (count, column), step = stated[number], 1 if self._boundaries[number] is RowRole.HEADING else -1
-            ends = (found.get(one[number] + step * count) for one, found in zip(sums, edge_at, strict=True))
-            end = next((one for one in ends if one is not None), None)
+            ends = (
+                edge_by_sum.get(running_sum[number] + step * count)
+                for running_sum, edge_by_sum in zip(running_sums, edges_by_sum, strict=True)
+            )
+            end = next((edge for edge in ends if edge is not None), None)
             read = abs(lines[edges[index + step] if end is None else end] - lines[number])
-            if end is None and (not read or abs(count - whole) < abs(count - read)):
-                read = whole
+            if end is None and (not read or abs(count - total_lines) < abs(count - read)):
+                read = total_lines
             check = Check(
                 kind=CheckKind.COUNT,
                 source=CellRef(self._sheet.name, number, column),
                 stated=Decimal(count),
                 read=Decimal(read),
                 tolerance=Decimal(0 if end is None else abs(count - read)),
-                is_partial=read != whole,
+                is_partial=read != total_lines,
             )
             self.interpreter.checks.append(check)
 
 
 def check_grand_totals(interpreter: Interpreter, tallies: Sequence[RowTally]) -> None:
     """Accept a count that differs from its own sheet if it equals that of all sheets together."""
-    failed = {at: one for at, one in enumerate(interpreter.checks) if one.kind is CheckKind.COUNT and not one.agrees}
+    failed = {
+        index: check
+        for index, check in enumerate(interpreter.checks)
+        if check.kind is CheckKind.COUNT and not check.agrees
+    }
     if not failed or len(tallies) == 1:
         return
-    totals = [Decimal(sum(one)) for one in zip(*(tally.totals() for tally in tallies), strict=True)]
-    for at, check in failed.items():
+    totals = [Decimal(sum(sheet_totals)) for sheet_totals in zip(*(tally.totals() for tally in tallies), strict=True)]
+    for index, check in failed.items():
         if check.stated in totals:
             tolerance = abs(check.stated - totals[0])
-            interpreter.checks[at] = replace(check, read=totals[0], tolerance=tolerance, is_partial=False)
+            interpreter.checks[index] = replace(check, read=totals[0], tolerance=tolerance, is_partial=False)

@@ -12,18 +12,24 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Ch
 from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation, Question, RowRole
 
 _CHECKABLE: Final = (
-    Aspect.RECORD_START, Aspect.MONEY_UNIT, Aspect.MONEY_COLUMNS, Aspect.DECIMAL_MARK, Aspect.NAME_COLUMN,
-    Aspect.SEVERAL_YEARS, Aspect.OTHER_TABLE, Aspect.SUBTOTALS,
-)  # fmt: skip
+    Aspect.RECORD_START,
+    Aspect.MONEY_UNIT,
+    Aspect.MONEY_COLUMNS,
+    Aspect.DECIMAL_MARK,
+    Aspect.NAME_COLUMN,
+    Aspect.SEVERAL_YEARS,
+    Aspect.OTHER_TABLE,
+    Aspect.SUBTOTALS,
+)
 _SKIPPING: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
-"""A formula also adds up the cells that should be skipped, so a total never decides these."""
+"""Totals never decide these aspects, because a formula also adds up the cells that should be skipped."""
 _SEARCHED: Final = (*_CHECKABLE, *_SKIPPING)
 
 Trials = Mapping[str, Interpretation]
 
 
 class Search:
-    """Changes one choice at a time, within a fixed number of passes."""
+    """Searches for the best interpretation by changing one choice at a time, in a limited number of passes."""
 
     def __init__(
         self, first: Interpretation, given: Choices, attempt: Callable[[Choices], Interpretation], passes: int
@@ -41,21 +47,25 @@ class Search:
             if question.choice.aspect in _SEARCHED:
                 self._answer(question)
         self._explain_by_rejected_rows()
-        asked = {question.choice.key for question in self._best.questions}
-        for choice in [one for aspect in _SEARCHED for one in self._best.choices if one.aspect is aspect]:
-            if choice.key not in asked and (choice.origin is not Origin.USER or choice.aspect in _SKIPPING):
+        asked_keys = {question.choice.key for question in self._best.questions}
+        for choice in [
+            candidate for aspect in _SEARCHED for candidate in self._best.choices if candidate.aspect is aspect
+        ]:
+            if choice.key not in asked_keys and (choice.origin is not Origin.USER or choice.aspect in _SKIPPING):
                 self._explain(choice)
-        questions = [self._asked.pop(one.choice.key, one) for one in self._best.questions]
-        questions += [one for one in self._asked.values() if one.reason == "check_differs"]
+        questions = [self._asked.pop(question.choice.key, question) for question in self._best.questions]
+        questions += [question for question in self._asked.values() if question.reason == "check_differs"]
         choices = [
-            replace(one, origin=Origin.CHECKED, source=self._evidence[one.key]) if one.key in self.settled else one
-            for one in self._best.choices
+            replace(choice, origin=Origin.CHECKED, source=self._evidence[choice.key])
+            if choice.key in self.settled
+            else choice
+            for choice in self._best.choices
         ]
-        waiting = {one.choice.sheet for one in questions if one.choice.aspect in _SEARCHED}
+        sheets_with_questions = {question.choice.sheet for question in questions if question.choice.aspect in _SEARCHED}
         for question in self._mismatches():
             if chosen(self._given, Aspect.MISMATCH, sheet=question.choice.sheet):
                 choices.append(replace(question.choice, origin=Origin.USER))
-            elif question.choice.sheet not in waiting:
+            elif question.choice.sheet not in sheets_with_questions:
                 questions.append(question)
         return replace(self._best, choices=choices, questions=questions)
 
@@ -73,14 +83,14 @@ class Search:
         choice = question.choice
         trials = self._trials(choice)
         failed = {option: _failures(trial, choice.sheet) for option, trial in trials.items()}
-        against = [check for checks in failed.values() for check in checks]
+        failed_checks = [check for checks in failed.values() for check in checks]
         fitting = [option for option, checks in failed.items() if not checks]
         if choice.aspect in _CHECKABLE and _is_one_result(choice, fitting, trials):
             option = choice.value if choice.value in fitting else fitting[0]
-            if proof := next((check for check in against if _resolves(choice, trials[option], [check])), None):
+            if proof := next((check for check in failed_checks if _resolves(choice, trials[option], [check])), None):
                 self._settle(choice, option, proof)
                 return
-        self._asked[choice.key] = replace(question, outcomes={name: one.outcome for name, one in trials.items()})
+        self._asked[choice.key] = replace(question, outcomes={name: trial.outcome for name, trial in trials.items()})
 
     def _explain_by_rejected_rows(self) -> None:
         """A difference needs no question if the rows that the user has rejected account for it exactly."""
@@ -93,12 +103,14 @@ class Search:
 
     def _explain(self, choice: Choice) -> None:
         """Find out whether another option of a choice removes the differences on its sheet."""
-        failed = [one for one in _failures(self._best, choice.sheet) if _identity(one) not in self._explained]
+        failed = [check for check in _failures(self._best, choice.sheet) if _identity(check) not in self._explained]
         if not failed:
             return
-        trials, wanted = self._trials(choice), set(map(_identity, failed))
+        trials, failed_ids = self._trials(choice), set(map(_identity, failed))
         fitting = [
-            name for name, one in trials.items() if _resolves(choice, one, failed) and not _failures(one, choice.sheet)
+            name
+            for name, trial in trials.items()
+            if _resolves(choice, trial, failed) and not _failures(trial, choice.sheet)
         ]
         if not fitting:
             return
@@ -114,9 +126,9 @@ class Search:
         ):
             self._settle(choice, fitting[0], failed[0])
             return
-        self._explained |= wanted
+        self._explained |= failed_ids
         if choice.origin is not Origin.USER:
-            outcomes = {name: one.outcome for name, one in trials.items()}
+            outcomes = {name: trial.outcome for name, trial in trials.items()}
             self._asked[choice.key] = Question(
                 choice=choice, reason="check_differs", facts=_facts(failed[0]), outcomes=outcomes
             )
@@ -128,8 +140,8 @@ class Search:
     def _mismatches(self) -> Iterator[Question]:
         """Yield one question for each sheet whose counts or totals differ for no known reason."""
         checks = self._best.checks
-        confirmed = {(one.kind, one.source.sheet) for one in checks if one.agrees and not one.is_partial}
-        first: dict[str | None, Check] = {}
+        confirmed = {(check.kind, check.source.sheet) for check in checks if check.agrees and not check.is_partial}
+        first_failures: dict[str | None, Check] = {}
         for check in _failures(self._best, None):
             if check.kind is CheckKind.RUNNING_NUMBERS and chosen(
                 self._given, Aspect.RECORD_START, sheet=check.source.sheet
@@ -139,19 +151,27 @@ class Search:
                 check.kind is CheckKind.SUM or (check.kind, check.source.sheet) in confirmed
             )
             if not is_minor and _identity(check) not in self._explained:
-                first.setdefault(check.source.sheet, check)
-        last_total: dict[str | None, float] = {}  # the row down to which totals confirm a sheet
-        for check in (one for one in checks if one.agrees and one.kind in (CheckKind.COUNT, CheckKind.MONEY)):
+                first_failures.setdefault(check.source.sheet, check)
+        last_total: dict[str | None, float] = {}  # The last row of each sheet that a matching total confirms.
+        for check in (
+            candidate
+            for candidate in checks
+            if candidate.agrees and candidate.kind in (CheckKind.COUNT, CheckKind.MONEY)
+        ):
             row = (check.source.row or 0) if check.is_partial else inf
             last_total[check.source.sheet] = max(row, last_total.get(check.source.sheet, 0))
         for check in checks:
             if _is_gap(check) and (check.source.row or 0) > last_total.get(check.source.sheet, 0):
-                first.setdefault(check.source.sheet, check)
-        for sheet, check in first.items():
+                first_failures.setdefault(check.source.sheet, check)
+        for sheet, check in first_failures.items():
             choice = Choice(
-                aspect=Aspect.MISMATCH, value="accept", sheet=sheet, origin=Origin.ASSUMED, source=check.source,
+                aspect=Aspect.MISMATCH,
+                value="accept",
+                sheet=sheet,
+                origin=Origin.ASSUMED,
+                source=check.source,
                 options=("accept",),
-            )  # fmt: skip
+            )
             yield Question(
                 choice=choice, reason="missing_numbers" if _is_gap(check) else "mismatch", facts=_facts(check)
             )
@@ -162,7 +182,10 @@ def _is_gap(check: Check) -> bool:
 
 
 def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
-    """Two rules for where records begin often give the same records."""
+    """Return whether the options amount to a single result.
+
+    Two rules for where records begin often give the same records.
+    """
     if choice.aspect is Aspect.RECORD_START:
         return len({trials[option].outcome for option in options}) == 1
     return len(options) == 1
@@ -175,18 +198,26 @@ def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     numbers is a failure, unless a stated count confirms them.
     """
     checks = interpretation.checks
-    certain = {one.source.sheet for one in checks if one.kind is CheckKind.COUNT and one.agrees and not one.is_partial}
+    certain = {
+        check.source.sheet
+        for check in checks
+        if check.kind is CheckKind.COUNT and check.agrees and not check.is_partial
+    }
     stated = (
-        one
-        for one in checks
-        if one.kind is not CheckKind.RUNNING_NUMBERS or (one.read > one.stated and one.source.sheet not in certain)
+        check
+        for check in checks
+        if check.kind is not CheckKind.RUNNING_NUMBERS
+        or (check.read > check.stated and check.source.sheet not in certain)
     )
     failed = (check for check in stated if not check.agrees and sheet in (None, check.source.sheet))
     return sorted(failed, key=lambda check: check.is_partial)
 
 
 def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> bool:
-    """Tell whether failed checks agree in a trial. Another money column that matches its own total proves nothing."""
+    """Return whether the failed checks agree in a trial.
+
+    Another money column that matches its own total proves nothing.
+    """
     matched = {check.stated for check in trial.checks if check.agrees}
     if choice.aspect is Aspect.MONEY_COLUMNS and any(check.stated not in matched for check in failed):
         return False
@@ -200,7 +231,10 @@ def _agreeing(interpretation: Interpretation) -> set[tuple[CheckKind, CellRef]]:
 
 
 def _identity(check: Check) -> tuple[CheckKind, CellRef]:
-    """A row of totals is one check, although it cites whichever of its cells differs."""
+    """Return the key that identifies a check across passes.
+
+    A row of money totals is one check, although the check cites whichever cell differs.
+    """
     return check.kind, replace(check.source, column=None) if check.kind is CheckKind.MONEY else check.source
 
 

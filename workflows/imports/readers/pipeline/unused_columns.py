@@ -24,21 +24,22 @@ def unused_columns(opened: Opened, result: Interpretation, findings: Sequence[Fi
     for table in result.tables:
         rows = sheets.get(table.sheet, {})
         numbers = range(table.range.first_row, table.range.last_row + 1)
-        for at, choice in table.columns.items():
-            if choice.value != IGNORE or choice.origin is Origin.USER or (table.sheet, letters(at)) in reported:
+        for column, choice in table.columns.items():
+            if choice.value != IGNORE or choice.origin is Origin.USER or (table.sheet, letters(column)) in reported:
                 continue
             candidates = numbers if len(numbers) < len(rows) else [number for number in rows if number in numbers]
-            filled = (number for number in candidates if number in rows and _is_filled(rows[number], at))
-            data = (number for number in filled if result.roles.get(Place(table.sheet, number)) is RowRole.DATA)
-            texts = (shown(rows[number].values[at]).strip(". ") for number in data)
-            if any(text != str(count) for count, text in enumerate(texts, 1)):  # Running numbers say nothing.
-                reported.add((table.sheet, letters(at)))
+            filled = (number for number in candidates if number in rows and _is_filled(rows[number], column))
+            data_rows = (number for number in filled if result.roles.get(Place(table.sheet, number)) is RowRole.DATA)
+            texts = (shown(rows[number].values[column]).strip(". ") for number in data_rows)
+            # Running numbers carry no information.
+            if any(text != str(count) for count, text in enumerate(texts, 1)):
+                reported.add((table.sheet, letters(column)))
                 heading = _heading(choice, rows) if table.header_rows else ""
-                yield Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet, column=letters(at), text=heading or "–")
+                yield Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet, column=letters(column), text=heading or "–")
 
 
-def _is_filled(row: Row, at: int) -> bool:
-    return at < len(row.values) and not says_nothing(row.values[at])
+def _is_filled(row: Row, column: int) -> bool:
+    return column < len(row.values) and not says_nothing(row.values[column])
 
 
 def _heading(choice: Choice, rows: dict[int, Row]) -> str:

@@ -45,7 +45,7 @@ EXAMPLES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.AREA: ("TH", "TH-52", "5205"),
     Aspect.PERIOD: ("2569", "2569-12", "2569-Q4"),
 }
-COLUMNS: Final = {letters(at): at for at in range(MOST_COLUMNS)}
+COLUMNS: Final = {letters(index): index for index in range(MOST_COLUMNS)}
 _SUBJECTS: Final = {Aspect.COLUMN: r"[A-Z]{1,2}[0-9]{0,7}", Aspect.ROW: r"[1-9][0-9]{0,6}"}
 _MAX_HEADER_ROWS: Final = 10
 _MAX_LENGTH: Final = 300
@@ -84,28 +84,29 @@ def normalize(key: str, value: str) -> tuple[str, str]:
         raise InvalidChoice(key, subject, ("column:C", "row:12"))
     if aspect is Aspect.CELL and not subject and value != "keep":
         raise InvalidChoice(key, value[:_MAX_LENGTH], ("cell=keep", "cell:D7=125000"))
-    normal = _value(aspect, value) if len(value) <= _MAX_LENGTH else None
-    if not normal:
+    normalized = _value(aspect, value) if len(value) <= _MAX_LENGTH else None
+    if not normalized:
         raise InvalidChoice(key, value[:_MAX_LENGTH], VALUES.get(aspect) or EXAMPLES.get(aspect, ()))
-    return choice_key(aspect, subject, sheet), normal
+    return choice_key(aspect, subject, sheet), normalized
 
 
 def parse_range(text: str) -> Area | None:
     """Return the cells of a range such as `A3:K120`."""
-    found = re.fullmatch(r"([A-Z]+)([0-9]{1,7}):([A-Z]+)([0-9]{1,7})", text)
-    if not found or found[1] not in COLUMNS or found[3] not in COLUMNS:
+    match = re.fullmatch(r"([A-Z]+)([0-9]{1,7}):([A-Z]+)([0-9]{1,7})", text)
+    if not match or match[1] not in COLUMNS or match[3] not in COLUMNS:
         return None
-    area = Area(int(found[2]), COLUMNS[found[1]], int(found[4]), COLUMNS[found[3]])
+    area = Area(int(match[2]), COLUMNS[match[1]], int(match[4]), COLUMNS[match[3]])
     return area if 0 < area.first_row <= area.last_row and area.first_column <= area.last_column else None
 
 
 def parse_rows(text: str) -> range:
-    """Return the row numbers of `3` or `3-4`. Any other text gives none."""
-    found = re.fullmatch(r"([1-9][0-9]{0,6})(?:-([0-9]{1,7}))?", text)
-    return range(int(found[1]), int(found[2] or found[1]) + 1) if found else range(0)
+    """Return the row numbers of `3` or `3-4`. Any other text gives an empty range."""
+    match = re.fullmatch(r"([1-9][0-9]{0,6})(?:-([0-9]{1,7}))?", text)
+    return range(int(match[1]), int(match[2] or match[1]) + 1) if match else range(0)
 
 
 def _value(aspect: Aspect, typed: str) -> str | None:
+    """Return the stored form of a typed value, or None if it is not valid for the aspect."""
     text = canonical(typed).replace(" ", "").replace("–", "-").lower()
     value: str | None
     match aspect:
@@ -132,10 +133,10 @@ def _value(aspect: Aspect, typed: str) -> str | None:
 
 
 def _period(text: str) -> str | None:
-    found = re.fullmatch(r"([^-]+)(?:-(0?[1-9]|1[0-2]|Q[1-4]))?", text)
-    if not found or not (year := read_year(found[1])):
+    match = re.fullmatch(r"([^-]+)(?:-(0?[1-9]|1[0-2]|Q[1-4]))?", text)
+    if not match or not (year := read_year(match[1])):
         return None
-    return f"{year}-{found[2]:0>2}" if found[2] else str(year)
+    return f"{year}-{match[2]:0>2}" if match[2] else str(year)
 
 
 def _meaning(text: str) -> str | None:
@@ -150,6 +151,8 @@ def _area(text: str) -> str | None:
     code = text.upper()
     if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):
         return code if full_name(code) not in (code, full_name(code[:-2])) else None
-    known = {one for row in province_rows() for one in (row["cluster_code"], region_code(row["region_en"]))}
+    cluster_and_region_codes = {
+        area_code for row in province_rows() for area_code in (row["cluster_code"], region_code(row["region_en"]))
+    }
     is_province = re.fullmatch(r"TH-[0-9]{2}", code) and full_name(code) != code
-    return code if is_province or code in (NATION, *known) else province_code(text)
+    return code if is_province or code in (NATION, *cluster_and_region_codes) else province_code(text)

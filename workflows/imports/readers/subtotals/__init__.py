@@ -1,1 +1,1 @@
-"""Finds the rows of a list of amounts that are the sum of other rows, whatever their words."""
+"""Finds the rows in a list of amounts that are the sum of other rows, regardless of their labels."""

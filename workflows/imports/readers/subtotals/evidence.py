@@ -1,4 +1,4 @@
-"""What speaks for or against a subtotal besides its amount: numbering, formatting, names, other columns and chance."""
+"""Evidence for or against a subtotal: numbering, formatting, names, other columns and probability."""
 
 from __future__ import annotations
 
@@ -13,52 +13,53 @@ from workflows.imports.readers.subtotals.wording import are_variants, rank_of
 
 
 def numbering_agrees(node: Node) -> bool:
-    """Tell whether the parts are numbered within the row, as 2.1 and 2.2 are within 2.
+    """Return whether the parts are numbered within the row, as 2.1 and 2.2 are within 2.
 
-    Numbers that start again from 1 may be those of the next office, so the row must also be written differently.
+    Numbers that restart from 1 may belong to the next office, so in that case the row must also look different.
     """
-    own = node.head.number.strip("().")
-    if not own or node.is_below:
+    number = node.head.number.strip("().")
+    if not number or node.is_below:
         return False
-    if all(part.head.number.strip("().").startswith(f"{own}.") for part in node.parts):
+    if all(part.head.number.strip("().").startswith(f"{number}.") for part in node.parts):
         return True
     return len(node.parts) > 1 and numbering_restarts(node) and (is_emphasised(node) or is_bare(node))
 
 
 def numbering_restarts(node: Node) -> bool:
-    """Tell whether the row has a number and the parts below it are numbered anew from 1."""
+    """Return whether the row has a number and the numbers of the parts below it restart from 1."""
     if not node.head.number or node.is_below or node.section != node.far_section:
         return False
     return all(part.head.number.strip("().") == str(count) for count, part in enumerate(node.parts, 1))
 
 
 def numbering_may_resume(node: Node) -> bool:
-    """Tell whether the parts are numbered anew, and the row's own sequence goes on or ends after them."""
+    """Return whether the parts' numbers restart, and the row's sequence continues or ends after them."""
     return numbering_restarts(node) and (not node.next_number or _follows(node.next_number, node.head.number))
 
 
 def resumed_rows(nodes: Sequence[Node]) -> set[int]:
-    """Return the rows whose parts are numbered anew within a sequence that clearly goes on after them: 1, 1, 2, 2."""
+    """Return the rows whose parts restart the numbering inside a sequence that continues: 1, 1, 2, 2."""
     rows: set[int] = set()
     for siblings in (nodes, *(subtotal.parts for node in nodes for subtotal in node.subtotals())):
-        runs: list[list[Node]] = []
+        sequences: list[list[Node]] = []
         for node in siblings:
             if not (node.parts and numbering_restarts(node)):
-                runs.append([])
-            elif runs and runs[-1] and _follows(node.head.number, runs[-1][-1].head.number):
-                runs[-1].append(node)
+                sequences.append([])
+            elif sequences and sequences[-1] and _follows(node.head.number, sequences[-1][-1].head.number):
+                sequences[-1].append(node)
             else:
-                runs.append([node])
-        rows.update(node.head.row for run in runs if any(map(_resumes, run)) for node in run)
+                sequences.append([node])
+        rows.update(node.head.row for sequence in sequences if any(map(_resumes, sequence)) for node in sequence)
     return rows
 
 
 def _resumes(node: Node) -> bool:
+    """Return whether the number after the parts continues the row's sequence and not that of the parts."""
     return _follows(node.next_number, node.head.number) and not _follows(node.next_number, node.parts[-1].head.number)
 
 
 def _follows(number: str, earlier: str) -> bool:
-    """Tell whether a running number is the next after another."""
+    """Return whether a running number directly follows another."""
     (prefix, _dot, last), (earlier_prefix, _dot, earlier_last) = (
         text.strip("().").rpartition(".") for text in (number, earlier)
     )
@@ -67,13 +68,13 @@ def _follows(number: str, earlier: str) -> bool:
 
 
 def numbering_continues(node: Node) -> bool:
-    """Tell whether the row and its nearest part are neighbours in one sequence of running numbers."""
-    own, other = node.head.number, node.parts[0].head.number
-    return _follows(own, other) if node.is_below else _follows(other, own)
+    """Return whether the row and its nearest part are neighbours in one sequence of running numbers."""
+    row_number, part_number = node.head.number, node.parts[0].head.number
+    return _follows(row_number, part_number) if node.is_below else _follows(part_number, row_number)
 
 
 def wording_agrees(node: Node) -> bool:
-    """Tell whether the names put the row above all of its parts, as a project is above its activities."""
+    """Return whether the names rank the row above all its parts, as a project ranks above activities."""
     rank = rank_of(node.head.name)
     return all(rank < rank_of(part.head.name) for part in node.parts)
 
@@ -85,23 +86,23 @@ def rank_changes(nodes: Sequence[Node], *, below: bool) -> int:
 
 
 def is_emphasised(node: Node) -> bool:
-    """Tell whether the row is bold or further left, unlike all of its parts."""
+    """Return whether the row is bold or less indented, unlike all of its parts."""
     row = node.head
     return all(row.is_bold > part.head.is_bold or row.indent < part.head.indent for part in node.parts)
 
 
 def is_bare(node: Node) -> bool:
-    """Tell whether the row stands above its parts without the office, code or place that they all have."""
+    """Return whether the row is above its parts and lacks the office, code or place that they all have."""
     return lacks_details(node) and not node.is_below and not numbering_continues(node)
 
 
 def lacks_details(node: Node) -> bool:
-    """Tell whether all parts have an office, code or place that the row has not."""
+    """Return whether all parts have an office, code or place that the row lacks."""
     return all(node.head.details < part.head.details for part in node.parts)
 
 
 def stands_out(node: Node) -> bool:
-    """Tell whether the row is written differently from all of its parts, and not as a detail of them."""
+    """Return whether the row looks different from all of its parts, without looking subordinate to them."""
     row, parts = node.head, [part.head for part in node.parts]
     if is_emphasised(node):
         return True
@@ -115,27 +116,30 @@ def stands_out(node: Node) -> bool:
 
 
 def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashable]:
-    """Return the looks that subtotals have in a list: at least half of the rows with such a look are sums."""
+    """Return the row styles that mark subtotals in a list. At least half of such rows must be sums."""
     counts = Counter(node.head.look for node in rows if not node.parts)
     sums: Counter[Hashable] = Counter()
     proofs: Counter[Hashable] = Counter()
     for node in matched:
-        look = node.head.look
-        sums[look] += 1
+        style = node.head.look
+        sums[style] += 1
         if len(node.parts) > 1 or is_emphasised(node):
-            proofs[look] += 1 + node.is_closed
+            proofs[style] += 1 + node.is_closed
         else:  # Neighbours often have the same amount, so one such pair proves nothing.
-            proofs[look] += is_bare(node)
-    return {look for look in sums if proofs[look] > 1 and 2 * sums[look] >= counts[look]}
+            proofs[style] += is_bare(node)
+    return {style for style in sums if proofs[style] > 1 and 2 * sums[style] >= counts[style]}
 
 
 def other_columns_agree(node: Node, step: int) -> bool:
-    """Tell whether the row's further amounts are also sums, wherever both it and its parts have any."""
-    return all(is_sum(whole, sum(parts), len(parts), step) for whole, parts in _other_columns(node))
+    """Return whether the row's other amounts are also sums, in each column that it and its parts fill."""
+    return all(is_sum(total, sum(parts), len(parts), step) for total, parts in _other_columns(node))
 
 
 def years_contradict(node: Node, step: int) -> bool:
-    """Tell whether the row's amount is divided into years that are not sums. One outdated cell cannot explain that."""
+    """Return whether the row's amount is split into years that are not the sums of its parts.
+
+    A single outdated cell cannot explain such a difference.
+    """
     years = [amount for amount in node.head.others if amount]
     return len(years) > 1 and sum(years) == node.head.amount and not other_columns_agree(node, step)
 
@@ -147,32 +151,37 @@ def chance(node: Node) -> float:
         return _chance_of_pair(node)
     result = _chance(node.head.amount, amounts)
     independent = (
-        _chance(whole, parts)
-        for whole, parts in _other_columns(node)
-        if whole > 0
-        and any(part * node.head.amount != amount * whole for part, amount in zip(parts, amounts, strict=True))
+        _chance(total, parts)
+        for total, parts in _other_columns(node)
+        if total > 0
+        and any(part * node.head.amount != amount * total for part, amount in zip(parts, amounts, strict=True))
     )
     return result * min(independent, default=1)
 
 
 def _chance_of_pair(node: Node) -> float:
-    """Two rows share a precise amount by accident only if they are the same work at a standard price."""
+    """Estimate the probability that two rows have the same amount by accident.
+
+    For a precise amount, this is likely only if both rows are the same work at a standard price.
+    """
     row, part = node.head, node.parts[0].head
     if are_variants(row.name, part.name) or rank_of(row.name) > rank_of(part.name):
         return 1
-    shared = [whole for whole, (other,) in _other_columns(node) if 0 < whole == other]
-    if numbering_continues(node):  # It outweighs the amount, but not an equal payment of only a part of it.
+    shared = [total for total, (other,) in _other_columns(node) if 0 < total == other]
+    # Consecutive numbers outweigh an equal amount, but not an equal partial payment.
+    if numbering_continues(node):
         shared = [amount for amount in shared if amount < row.amount and len(row.others) == 1]
     else:
         shared.append(row.amount)
     return min((1 / int(str(amount).rstrip("0")) for amount in shared), default=1)
 
 
-def _chance(whole: int, parts: Sequence[int]) -> float:
-    width = max(gcd(*parts), 4 * abs(whole - sum(parts)))
-    return min(1, width * len(parts) / whole)
+def _chance(total: int, parts: Sequence[int]) -> float:
+    width = max(gcd(*parts), 4 * abs(total - sum(parts)))
+    return min(1, width * len(parts) / total)
 
 
 def _other_columns(node: Node) -> list[tuple[int, list[int]]]:
+    """Return the row's amount and its parts' amounts for each further column that both fill."""
     columns = zip(node.head.others, *(part.head.others for part in node.parts), strict=True)
-    return [(whole, [part or 0 for part in parts]) for whole, *parts in columns if whole is not None and any(parts)]
+    return [(total, [part or 0 for part in parts]) for total, *parts in columns if total is not None and any(parts)]

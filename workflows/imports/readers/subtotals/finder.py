@@ -1,4 +1,4 @@
-"""Decides which matching rows are subtotals, and asks where the file does not tell.
+"""Decides which matching rows are subtotals, and asks the user if the file is ambiguous.
 
 A row that equals the sum of its neighbours is their subtotal if numbering, formatting or a stated total agrees. It is
 an item if a stated total contradicts that, or if chance explains the match and nothing else supports it. Any other
@@ -24,20 +24,20 @@ from workflows.imports.readers.subtotals.matching import collapse, has_match, is
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
 
 _SHORT_LIST: Final = 20  # rows
-_RARE: Final = 0.5  # accidental matches that a list of this length can expect
+_RARE: Final = 0.5  # Limits on the number of accidental matches that are expected in a list of this length.
 _NO_ACCIDENT: Final = 0.02
-_MOSTLY: Final = 2 / 3  # of the rows
+_MOSTLY: Final = 2 / 3  # A share of the rows.
 _NEARLY_ALL: Final = 0.9
 _SMALLEST_WHOLE_LIST: Final = 4  # rows
-_MOST_ALIKE: Final = 3  # rows with one amount, which is a standard price beyond that
-_OFTEN: Final = 0.25  # of the rows whose names rank above their neighbour's
+_MOST_ALIKE: Final = 3  # An amount that occurs in more rows than this is a standard price.
+_OFTEN: Final = 0.25  # A share of the rows whose names rank above their neighbour's name.
 _THOUSAND: Final = 1_000
 
 
 def find_subtotals(
     rows: Sequence[AmountRow | Divider], interpreter: Interpreter, sheet: str | None, scale: int = 1
 ) -> list[Node]:
-    """Return the subtotals of a table, each before those within it. `scale` is its unit of money in baht."""
+    """Return the subtotals of a table, outermost first. `scale` is the table's money unit in baht."""
     if not may_have_subtotals([row.amount for row in rows if isinstance(row, AmountRow)], scale):
         return []
     finder = _Finder(rows, interpreter, sheet, scale)
@@ -45,7 +45,7 @@ def find_subtotals(
 
 
 def may_have_subtotals(amounts: Sequence[int], scale: int) -> bool:
-    """Tell quickly whether the search is worth its preparation."""
+    """Return whether the amounts could include a subtotal. This quick test avoids most searches."""
     if _begins_with_near_total(amounts) or _begins_with_near_total(amounts[::-1]):
         return True
     return has_match(amounts, _rounding_step(gcd(*amounts), scale))
@@ -56,12 +56,19 @@ def _begins_with_near_total(amounts: Sequence[int]) -> bool:
 
 
 class _Finder:
+    """Builds the subtotal trees of one table, first from numbering and formatting and then from amounts.
+
+    In its methods, `below` selects subtotals that are below their parts, and `settled_sections` are the sections whose
+    rows already add up to a stated total. A reading is one possible list of trees.
+    """
+
     def __init__(
         self, rows: Sequence[AmountRow | Divider], interpreter: Interpreter, sheet: str | None, scale: int
     ) -> None:
         self._interpreter, self._sheet = interpreter, sheet
         self._items: list[Node] = []
-        self._stated: defaultdict[int, set[int]] = defaultdict(set)  # the amounts directly above each section
+        # The amounts stated directly above each section.
+        self._stated: defaultdict[int, set[int]] = defaultdict(set)
         section = 0
         for row in rows:
             if isinstance(row, AmountRow):
@@ -78,43 +85,51 @@ class _Finder:
 
     def roots(self) -> list[Node]:
         """Return the rows that no subtotal covers, and the outermost subtotals."""
-        counted = self._confirmed_sections(self._items)
+        settled_sections = self._confirmed_sections(self._items)
         if self._is_total(self._items):
-            roots, _looks = self._by_form(self._items, ())
+            roots, _styles = self._by_form(self._items, ())
             if len(_new(roots, ())) > 1 and self._is_pattern([node for node in roots if node.parts]):
                 return roots  # The total also adds up the subtotals. Its check fails and becomes a question.
-            counted = {node.section for node in self._items}
-        roots, looks = self._by_form(self._items, counted)
+            settled_sections = {node.section for node in self._items}
+        roots, styles = self._by_form(self._items, settled_sections)
         with_differing = roots
         for below in (False, True):
-            with_differing = self._with_differing(with_differing, looks[below], counted, below=below)
+            with_differing = self._with_differing(with_differing, styles[below], settled_sections, below=below)
         if len(with_differing) < len(roots):
-            roots, looks = self._by_form(with_differing, counted)
+            roots, styles = self._by_form(with_differing, settled_sections)
         if self._is_total(roots):
             return roots
-        counted |= self._confirmed_sections(roots)
-        roots = self._by_amounts(roots, counted)
+        settled_sections |= self._confirmed_sections(roots)
+        roots = self._by_amounts(roots, settled_sections)
         for below in (False, True):
             if not self._is_total(roots):
-                roots = self._with_outdated_subtotals(roots, counted, below=below)
+                roots = self._with_outdated_subtotals(roots, settled_sections, below=below)
                 roots = self._with_outdated_total(roots, below=below)
         return roots
 
-    def _with_outdated_subtotals(self, roots: list[Node], counted: Collection[int], *, below: bool) -> list[Node]:
+    def _with_outdated_subtotals(
+        self, roots: list[Node], settled_sections: Collection[int], *, below: bool
+    ) -> list[Node]:
         """In a list that is mostly groups, ask about a row that is nearly the sum of the rows left between them."""
         groups = [node for node in roots if node.parts and node.is_below is below]
         if 2 * sum(node.size for node in groups) < len(self._items):
             return roots
-        looks = {subtotal.head.look for node in groups for subtotal in node.subtotals()}
+        styles = {subtotal.head.look for node in groups for subtotal in node.subtotals()}
         result: list[Node] = []
         for (is_group, section), members in groupby(roots, lambda node: (bool(node.parts), node.section)):
-            run = list(members)
-            first, *others = run[::-1] if below else run
+            neighbours = list(members)
+            first, *others = neighbours[::-1] if below else neighbours
             is_near = _begins_with_near_total([node.head.amount for node in (first, *others)])
-            if is_near and not is_group and section not in counted and _is_free(first) and first.head.look in looks:
+            if (
+                is_near
+                and not is_group
+                and section not in settled_sections
+                and _is_free(first)
+                and first.head.look in styles
+            ):
                 result.append(Node(first.head, section, others, adds_up=False))
             else:
-                result += run
+                result += neighbours
         differing = _new(result, roots)
         return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
 
@@ -135,6 +150,7 @@ class _Finder:
         return collapse(nodes, accepts, step=self._step, below=below)
 
     def _is_total(self, nodes: Collection[Node], totals: Iterable[int] | None = None) -> bool:
+        """Return whether the nodes add up to one of `totals`, which default to all totals in the table."""
         summed = sum(node.head.amount for node in nodes)
         stated = self._totals if totals is None else totals
         return any(is_sum(total, summed, len(nodes), self._step) for total in stated)
@@ -151,56 +167,58 @@ class _Finder:
             and all(node.far_section == section for node in members)
         }
 
-    def _by_form(self, nodes: Sequence[Node], counted: Collection[int]) -> tuple[list[Node], dict[bool, set[Hashable]]]:
-        """Collapse the subtotals that numbering or formatting shows. Also return their looks, by `is_below`."""
-        above, upper_looks = self._one_side_by_form(nodes, counted, below=False)
-        below, lower_looks = self._one_side_by_form(nodes, counted, below=True)
+    def _by_form(
+        self, nodes: Sequence[Node], settled_sections: Collection[int]
+    ) -> tuple[list[Node], dict[bool, set[Hashable]]]:
+        """Collapse the subtotals that numbering or formatting shows. Also return their styles, by `is_below`."""
+        above, upper_styles = self._one_side_by_form(nodes, settled_sections, below=False)
+        below, lower_styles = self._one_side_by_form(nodes, settled_sections, below=True)
         roots = above
         if len(below) < len(above):
-            roots, upper_looks = self._one_side_by_form(below, counted, below=False)
+            roots, upper_styles = self._one_side_by_form(below, settled_sections, below=False)
         elif len(above) < len(nodes):
-            roots, lower_looks = self._one_side_by_form(above, counted, below=True)
-        return roots, {False: upper_looks, True: lower_looks}
+            roots, lower_styles = self._one_side_by_form(above, settled_sections, below=True)
+        return roots, {False: upper_styles, True: lower_styles}
 
     def _one_side_by_form(
-        self, nodes: Sequence[Node], counted: Collection[int], *, below: bool
+        self, nodes: Sequence[Node], settled_sections: Collection[int], *, below: bool
     ) -> tuple[list[Node], set[Hashable]]:
         def differs(node: Node) -> bool:
-            if node.section in counted:
+            if node.section in settled_sections:
                 return evidence.is_emphasised(node)
             is_whole = node.section == node.far_section or node.is_closed
             return is_whole and evidence.stands_out(node)
 
         def is_numbered(node: Node) -> bool:
-            return node.section not in counted and evidence.numbering_agrees(node)
+            return node.section not in settled_sections and evidence.numbering_agrees(node)
 
-        trial = self._collapse(nodes, lambda node: is_numbered(node) or differs(node), below=below)
-        resumed = set() if below else self._resumed_rows(nodes, counted)
-        if len(trial) == len(nodes) and not resumed:
-            return trial, set()
-        looks = evidence.subtotal_looks(nodes, [node for node in _new(trial, nodes) if differs(node)])
+        candidates = self._collapse(nodes, lambda node: is_numbered(node) or differs(node), below=below)
+        resumed = set() if below else self._resumed_rows(nodes, settled_sections)
+        if len(candidates) == len(nodes) and not resumed:
+            return candidates, set()
+        styles = evidence.subtotal_looks(nodes, [node for node in _new(candidates, nodes) if differs(node)])
 
         def accepts(node: Node) -> bool:
             is_resumed = node.head.row in resumed and evidence.numbering_restarts(node)
-            return is_resumed or is_numbered(node) or (node.head.look in looks and differs(node))
+            return is_resumed or is_numbered(node) or (node.head.look in styles and differs(node))
 
-        return self._collapse(nodes, accepts, below=below), looks
+        return self._collapse(nodes, accepts, below=below), styles
 
-    def _resumed_rows(self, nodes: Sequence[Node], counted: Collection[int]) -> set[int]:
+    def _resumed_rows(self, nodes: Sequence[Node], settled_sections: Collection[int]) -> set[int]:
         def restarts(node: Node) -> bool:
             is_numbered = evidence.numbering_restarts(node) or evidence.numbering_agrees(node)
-            return is_numbered and node.section not in counted
+            return is_numbered and node.section not in settled_sections
 
         return evidence.resumed_rows(self._collapse(nodes, restarts, below=False)) if self._has_restarts else set()
 
     def _with_differing(
-        self, roots: list[Node], looks: Collection[Hashable], counted: Collection[int], *, below: bool
+        self, roots: list[Node], styles: Collection[Hashable], settled_sections: Collection[int], *, below: bool
     ) -> list[Node]:
         """Ask about the rows that are written like the list's subtotals, but are not the sum of their neighbours."""
         result: list[Node] = []
         for node in roots if below else reversed(roots):
             parts: list[Node] = []
-            is_alike = _is_free(node) and node.section not in counted and node.head.look in looks
+            is_alike = _is_free(node) and node.section not in settled_sections and node.head.look in styles
             while is_alike and result and _may_be_part(result[-1], node):
                 parts.append(result.pop())
             result.append(Node(node.head, node.section, parts, adds_up=False) if parts else node)
@@ -208,11 +226,13 @@ class _Finder:
         differing = _new(result, roots)
         return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
 
-    def _by_amounts(self, roots: list[Node], counted: Collection[int]) -> list[Node]:
-        """Collapse the rows that look like their parts."""
+    def _by_amounts(self, roots: list[Node], settled_sections: Collection[int]) -> list[Node]:
+        """Collapse the subtotals that look like ordinary rows, and ask about the doubtful ones."""
         known = set(roots)
-        sides = [self._readings(roots, counted, below=below, is_strict=False) for below in (False, True)]
-        strict = (self._readings(roots, counted, below=below, is_strict=True) for below in self._total_sides(roots))
+        sides = [self._readings(roots, settled_sections, below=below, is_strict=False) for below in (False, True)]
+        strict = (
+            self._readings(roots, settled_sections, below=below, is_strict=True) for below in self._total_sides(roots)
+        )
         for reading in (reading for side in strict for reading in side):
             if self._is_total(reading) or _has_own_total(reading):
                 return reading
@@ -227,22 +247,22 @@ class _Finder:
         confirmed = self._confirmed_sections(reading)
         accepted = {node for node in matches if node.section in confirmed or self._is_shown_by_head(node, known)}
         is_pattern = self._is_pattern(matches) and 2 * sum(map(self._columns_agree, matches)) >= len(matches)
-        worded = self._worded(reading, roots)
+        supported_by_names = self._worded(reading, roots)
 
         def is_likely(node: Node) -> bool:
-            return is_pattern or node in worded or self._is_likely(node)
+            return is_pattern or node in supported_by_names or self._is_likely(node)
 
         def is_kept(node: Node) -> bool:
             return node in known or node in accepted or is_likely(node) or self._is_possible(node)
 
-        reading = [kept for node in reading for kept in _undone(node, is_kept)]
+        reading = [remaining for node in reading for remaining in _undone(node, is_kept)]
         doubtful = [node for node in reading if node.parts and node not in known and node not in accepted]
         for proposes in (True, False):
             group = [node for node in doubtful if is_likely(node) is proposes]
             if group and self._ask("subtotals", _new(group, roots), proposes=proposes):
                 accepted.update(group)
         known |= accepted
-        return [kept for node in reading for kept in _undone(node, known.__contains__)]
+        return [remaining for node in reading for remaining in _undone(node, known.__contains__)]
 
     def _total_sides(self, roots: Sequence[Node]) -> list[bool]:
         """Return the values of `is_below` for which a stated total, or the largest row, can confirm a reading."""
@@ -251,7 +271,7 @@ class _Finder:
         return [below for below, end in ends if self._totals or end.head.amount == largest]
 
     def _readings(
-        self, roots: list[Node], counted: Collection[int], *, below: bool, is_strict: bool
+        self, roots: list[Node], settled_sections: Collection[int], *, below: bool, is_strict: bool
     ) -> list[list[Node]]:
         """Return the list with its sums collapsed, first without and then with equal neighbours that nothing explains.
 
@@ -261,13 +281,13 @@ class _Finder:
 
         def fits(node: Node) -> bool:
             is_whole = node.section == node.far_section or node.is_closed
-            return node.section not in counted and is_whole and (not is_strict or self._columns_agree(node))
+            return node.section not in settled_sections and is_whole and (not is_strict or self._columns_agree(node))
 
         def is_group(node: Node) -> bool:
             if len(node.parts) > 1:
                 return fits(node)
-            is_telling = evidence.is_bare(node) or (not is_strict and self._is_telling_pair(node))
-            return is_telling and node.section == node.far_section and fits(node)
+            has_evidence = evidence.is_bare(node) or (not is_strict and self._is_telling_pair(node))
+            return has_evidence and node.section == node.far_section and fits(node)
 
         def is_single(node: Node) -> bool:
             return len(node.parts) == 1 and not node.parts[0].parts and fits(node)
@@ -287,36 +307,41 @@ class _Finder:
         return evidence.other_columns_agree(node, self._step)
 
     def _is_telling_pair(self, node: Node) -> bool:
-        """Neighbours often have the same amount, so a row with a single part needs further evidence."""
+        """Return whether a row with a single part has evidence besides its amount.
+
+        Such evidence is needed because neighbouring rows often have the same amount.
+        """
         if evidence.is_emphasised(node) or evidence.wording_agrees(node):
             return True
         return evidence.numbering_may_resume(node) or self._is_precise(node)
 
     def _weakness(self, reading: Sequence[Node], roots: Sequence[Node]) -> tuple[int, int]:
-        """Order the readings with subtotals above and below: first by their evident matches, then by all."""
+        """Return a sort key that prefers the reading with more evident matches, then with more matches."""
         evident = self._worded(reading, roots).union(filter(self._is_likely, _new(reading, roots)))
         return -sum(len(node.parts) for node in evident), len(reading)
 
     def _worded(self, reading: Sequence[Node], roots: Sequence[Node]) -> set[Node]:
         """Return the matches that the names support, unless the list mixes such names freely."""
-        worded = [node for node in _new(reading, roots) if evidence.wording_agrees(node)]
-        is_often = worded and len(worded) >= _OFTEN * evidence.rank_changes(roots, below=worded[0].is_below)
-        return set(worded) if is_often else set()
+        supported = [node for node in _new(reading, roots) if evidence.wording_agrees(node)]
+        is_consistent = supported and len(supported) >= _OFTEN * evidence.rank_changes(
+            roots, below=supported[0].is_below
+        )
+        return set(supported) if is_consistent else set()
 
     def _is_shown_by_head(self, node: Node, known: Collection[Node]) -> bool:
-        """A row that stands out confirms the matches among its parts, because it adds up only with them."""
+        """Return whether a distinctive row confirms the matches among its parts, which it needs to add up."""
         has_matches = len(node.parts) > 1 and any(part not in known for part in node.parts)
-        is_shown = evidence.numbering_agrees(node) or evidence.stands_out(node)
-        return has_matches and node.is_closed and is_shown and self._columns_agree(node)
+        is_distinctive = evidence.numbering_agrees(node) or evidence.stands_out(node)
+        return has_matches and node.is_closed and is_distinctive and self._columns_agree(node)
 
     def _is_regular(self, reading: Sequence[Node], roots: Sequence[Node]) -> bool:
-        """Tell whether groups, some of them of a single row, make up nearly the whole list."""
+        """Return whether groups, some of which have a single row, make up nearly the whole list."""
         is_single = Counter(len(node.parts) == 1 for node in _new(reading, roots))
         covered = sum(node.size for node in reading if node.parts)
         return is_single[True] <= 2 * is_single[False] and covered >= _NEARLY_ALL * len(self._items)
 
     def _is_pattern(self, matches: Sequence[Node]) -> bool:
-        """Tell whether the matches cover more of the list than accidents would."""
+        """Return whether the matches cover more of the list than accidental matches would."""
         covered = sum(node.size for node in matches) / len(self._items) if matches else 0
         if any(map(evidence.numbering_continues, matches)):
             return covered >= _NEARLY_ALL and (len(matches) > 1 or matches[0].size > _SMALLEST_WHOLE_LIST)
@@ -325,6 +350,7 @@ class _Finder:
         return covered >= _MOSTLY
 
     def _is_precise(self, node: Node) -> bool:
+        """Return whether the amounts are so precise that the match is hardly an accident."""
         is_standard_price = len(node.parts) == 1 and self._prices[node.head.amount] > _MOST_ALIKE
         return not is_standard_price and evidence.chance(node) * len(self._items) < _NO_ACCIDENT
 
@@ -332,6 +358,7 @@ class _Finder:
         return evidence.is_emphasised(node) or (len(node.parts) > 1 and self._is_precise(node))
 
     def _is_possible(self, node: Node) -> bool:
+        """Return whether a match is plausible enough to ask the user about it."""
         if evidence.numbering_may_resume(node) or self._is_precise(node):
             return True
         if evidence.numbering_continues(node) and not (evidence.lacks_details(node) or evidence.wording_agrees(node)):
@@ -364,7 +391,7 @@ def ask_about_subtotals(
 
 
 def _rounding_step(divisor: int, scale: int) -> int:
-    """Return the last printed digit in satang, if amounts with more digits can have been rounded to it."""
+    """Return the value of the last printed digit in satang, or 0 if the amounts were not rounded to it."""
     step = (scale if scale <= _THOUSAND else scale // 100) * SATANG_PER_BAHT
     while divisor % step:
         step //= 10
@@ -386,7 +413,7 @@ def _undone(node: Node, is_kept: Callable[[Node], bool]) -> list[Node]:
 
 
 def _is_free(node: Node) -> bool:
-    """Tell whether a row is still an item, and may become a subtotal."""
+    """Return whether a row is still an item and may become a subtotal."""
     return node.head.may_be_subtotal and not (node.parts or node.head.is_heading)
 
 
@@ -395,5 +422,5 @@ def _may_be_part(part: Node, node: Node) -> bool:
 
 
 def _has_own_total(reading: Sequence[Node]) -> bool:
-    """A row that adds up all others, among them several subtotals, is the file's total."""
+    """Return whether one row adds up all others, including several subtotals, and so is the grand total."""
     return len(reading) == 1 and sum(bool(part.parts) for part in reading[0].parts) > 1

@@ -19,15 +19,18 @@ _MIN_ROUNDED: Final = 50
 """An amount must be this many times its possible rounding error, or else any sum would be near enough."""
 
 
-def is_sum(whole: int, summed: int, count: int, step: int) -> bool:
-    """Tell whether an amount is the sum of `count` amounts that were rounded to multiples of `step`."""
-    error = abs(whole - summed)
+def is_sum(total: int, summed: int, count: int, step: int) -> bool:
+    """Return whether an amount is the sum of `count` amounts that were rounded to multiples of `step`."""
+    error = abs(total - summed)
     steps = min((count + 1) // 2, 1 + isqrt(count))  # The errors of many amounts mostly cancel out.
-    return not error or (count > 1 and error <= step * steps and error * _MIN_ROUNDED <= whole)
+    return not error or (count > 1 and error <= step * steps and error * _MIN_ROUNDED <= total)
 
 
 def has_match(amounts: Sequence[int], step: int) -> bool:
-    """Tell whether any amount is the sum of a run directly above or below it. Without one, no row is a subtotal."""
+    """Return whether any amount is the sum of consecutive amounts directly above or below it.
+
+    Without such a match, no row is a subtotal.
+    """
     for ordered in (amounts, amounts[::-1]):
         sums = [0, *accumulate(ordered)]
         if any(_first_part(sums, end, amount, step) is not None for end, amount in enumerate(ordered)):
@@ -36,21 +39,24 @@ def has_match(amounts: Sequence[int], step: int) -> bool:
 
 
 def collapse(nodes: Sequence[Node], accepts: Callable[[Node], bool], *, step: int, below: bool) -> list[Node]:
-    """Return the nodes with each accepted subtotal in place of its parts. `below` says where subtotals stand."""
+    """Replace the parts of each accepted subtotal with that subtotal.
+
+    `below` is true if subtotals are below their parts.
+    """
     stack = _Stack(nodes if below else nodes[::-1], step)
     stack.fill(accepts)
     return stack.nodes if below else stack.nodes[::-1]
 
 
 class _Stack:
-    """Takes the rows in the order in which parts come before their subtotal."""
+    """Collapses rows into subtotals. The input must be ordered so that parts precede their subtotal."""
 
     def __init__(self, given: Sequence[Node], step: int) -> None:
         self._given, self._step = given, step
         self._given_sums = [0, *accumulate(node.head.amount for node in given)]
         self.nodes: list[Node] = []
         self._sums = [0]
-        self._starts: list[int] = []  # where each node begins among the given ones
+        self._starts: list[int] = []  # The index in the input at which each node begins.
         self._depths: dict[Node, int] = {}
 
     def fill(self, accepts: Callable[[Node], bool]) -> None:
@@ -60,6 +66,7 @@ class _Stack:
                 self._push(node, index)
 
     def _sum_stack(self, node: Node, accepts: Callable[[Node], bool]) -> bool:
+        """Collapse the top nodes of the stack if they add up to `node`, and return whether that happened."""
         first = _first_part(self._sums, len(self.nodes), node.head.amount, self._step)
         if first is None:
             return False
@@ -74,24 +81,29 @@ class _Stack:
         return True
 
     def _sum_given(self, index: int, accepts: Callable[[Node], bool]) -> bool:
-        """Undo the matches among a row's parts if the row adds up without them, which shows that they were chance."""
+        """Match a row with the original rows before it, and return whether that succeeded.
+
+        Earlier matches among these rows are undone, because the sum shows that they were accidental.
+        """
         node = self._given[index]
         first = _first_part(self._given_sums, index, node.head.amount, self._step)
         if first is None:
             return False
-        kept = bisect_left(self._starts, first)
-        if index - first in (1, len(self.nodes) - kept):
+        retained_count = bisect_left(self._starts, first)
+        if index - first in (1, len(self.nodes) - retained_count):
             return False
         subtotal = _subtotal(node, self._given, first, index)
         if not accepts(subtotal):
             return False
-        if kept == len(self.nodes) or self._starts[kept] > first:  # A match reached beyond the last part.
-            start = self._starts[kept - 1]
-            self._truncate(kept - 1)
-            for at in range(start, first):
-                self._push(self._given[at], at)
+        if (
+            retained_count == len(self.nodes) or self._starts[retained_count] > first
+        ):  # A match reached beyond the last part.
+            start = self._starts[retained_count - 1]
+            self._truncate(retained_count - 1)
+            for input_index in range(start, first):
+                self._push(self._given[input_index], input_index)
         else:
-            self._truncate(kept)
+            self._truncate(retained_count)
         self._push(subtotal, first)
         return True
 
@@ -105,9 +117,9 @@ class _Stack:
 
 
 def _first_part(sums: Sequence[int], end: int, amount: int, step: int) -> int | None:
-    """Return where the run begins that ends at `end` and has an amount as its sum."""
-    at = bisect_left(sums, sums[end] - amount, 0, end)
-    for first in (at, at - 1):
+    """Return the start of the consecutive rows that end at `end` and add up to `amount`."""
+    nearest = bisect_left(sums, sums[end] - amount, 0, end)
+    for first in (nearest, nearest - 1):
         if 0 <= first < end:
             summed = sums[end] - sums[first]
             if summed == amount or (

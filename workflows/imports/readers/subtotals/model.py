@@ -23,21 +23,21 @@ class AmountRow:
     is_bold: bool = False
     indent: int = 0
     level: int = 0
-    """The depth that its words suggest. A larger level is further down."""
+    """The depth that the row's wording suggests. A larger level is deeper."""
     details: frozenset[str] = frozenset()
     """The fields that describe one item and are filled here, such as its office or code."""
     may_be_subtotal: bool = True
     is_heading: bool = False
-    """The reader already takes it for a heading, although the rows below it have another sum."""
+    """Whether the reader already treats the row as a heading, although the rows below have a different sum."""
 
     @property
     def number_shape(self) -> str:
-        """The form of its number, such as `0.0` for 2.1."""
+        """The pattern of the running number, such as `0.0` for 2.1."""
         return _DIGITS.sub("0", self.number)
 
     @property
     def look(self) -> Hashable:
-        """What the rows of one depth share."""
+        """The formatting and other traits that rows at the same depth share."""
         return self.is_bold, self.indent, self.number_shape, self.level, self.details
 
 
@@ -56,13 +56,14 @@ class Node:
     section: int
     parts: Sequence[Node] = ()
     is_closed: bool = False
-    """No further row of the same kind follows its last part."""
+    """Whether the group clearly ends, because no row of the same kind follows the last part."""
     adds_up: bool = True
     """False for a row that is written like a subtotal but has another amount."""
     next_number: str = ""
-    """The number of the row beyond its last part."""
+    """The running number of the row beyond the last part."""
     size: int = field(init=False)
-    """The number of its rows, including itself."""
+    """The number of rows in this tree, including the head."""
+    # The section of the part that is furthest from the head.
     far_section: int = field(init=False)
 
     def __post_init__(self) -> None:
@@ -71,31 +72,31 @@ class Node:
 
     @property
     def is_below(self) -> bool:
-        """Whether it stands below its parts."""
+        """Whether the subtotal is below its parts."""
         return self.parts[0].head.row < self.head.row
 
     @property
     def has_groups(self) -> bool:
-        """Whether its parts are divided by further subtotals or headings."""
+        """Whether further subtotals or headings divide the parts."""
         return self.section != self.far_section or any(part.parts for part in self.parts)
 
     @property
     def rounding(self) -> int:
-        """The difference between its amount and its parts that rounding explains."""
+        """The total difference between subtotals and their parts that rounding explains."""
         if not self.parts or not self.adds_up:
             return 0
-        own = abs(self.head.amount - sum(part.head.amount for part in self.parts))
-        return own + sum(part.rounding for part in self.parts)
+        difference = abs(self.head.amount - sum(part.head.amount for part in self.parts))
+        return difference + sum(part.rounding for part in self.parts)
 
     def subtotals(self) -> Iterator[Node]:
-        """Yield itself and the subtotals within it, outermost first."""
+        """Yield the subtotals in this tree, outermost first."""
         if self.parts:
             yield self
             for part in self.parts:
                 yield from part.subtotals()
 
     def items(self) -> Iterator[AmountRow]:
-        """Yield the rows within it that are no subtotals."""
+        """Yield the rows in this tree that are not subtotals."""
         if not self.parts:
             yield self.head
         for part in self.parts:

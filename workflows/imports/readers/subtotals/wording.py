@@ -1,4 +1,7 @@
-"""What the names of rows say about a sum. Names can raise a question, but they never decide alone."""
+"""Ranks rows by their names, as evidence for subtotals.
+
+Names can raise a question, but they never decide alone.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from typing import Final
 
 
 class Rank(IntEnum):
-    """The place in a plan that a name claims, from the top down. A name that claims none counts as a project's."""
+    """The level in a plan that a row's name implies, from the top down. The default is `PROJECT`."""
 
     WHOLE = 0
     GROUP = 1
@@ -22,6 +25,7 @@ class Rank(IntEnum):
     SUBACTIVITY = 7
 
 
+# A word must come before any shorter word that it begins with.
 _KINDS: Final = {
     "โครงการหลัก": Rank.MAIN_PROJECT,
     "โครงการย่อย": Rank.SUBPROJECT,
@@ -30,7 +34,7 @@ _KINDS: Final = {
     "กิจกรรมย่อย": Rank.SUBACTIVITY,
     "กิจกรรม": Rank.ACTIVITY,
     **dict.fromkeys(("แผนงาน", "ประเด็น", "ยุทธศาสตร์", "แนวทาง", "ชุดโครงการ", "ด้าน"), Rank.GROUP),
-}  # A word stands before the shorter words that it begins with.
+}
 _KIND: Final = re.compile(rf"[-•\d.() ]*({'|'.join(_KINDS)})?\s*")
 _WHOLE: Final = re.compile(r"(?:งบ|วงเงิน|ยอด|ภาพรวม|ทุก|ทั้ง|รวม|สรุป).{0,30}(?:ทั้ง(?:สิ้น|หมด|จังหวัด|อำเภอ|แผน|ปี)|รวม)|ภาพรวม")
 _SHARED_START: Final = 6  # characters
@@ -38,7 +42,7 @@ _SHARED_START: Final = 6  # characters
 
 @lru_cache(maxsize=256)  # The search asks about the same few neighbours repeatedly.
 def rank_of(name: str) -> Rank:
-    """Return the rank that a name claims."""
+    """Return the rank that a name implies."""
     kind, rest = _split(name)
     if kind:
         return _KINDS[kind]
@@ -46,7 +50,7 @@ def rank_of(name: str) -> Rank:
 
 
 def are_variants(name: str, other: str) -> bool:
-    """Tell whether two names begin alike and then differ, as the same work in two villages does."""
+    """Return whether two names begin alike and then differ, as for the same work in two villages."""
     (_kind, first), (_other_kind, second) = _split(name), _split(other)
     shared = sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(first, second, strict=False)))
     return _SHARED_START <= shared < min(len(first), len(second))
@@ -54,5 +58,5 @@ def are_variants(name: str, other: str) -> bool:
 
 def _split(name: str) -> tuple[str | None, str]:
     """Return the word for a row's kind, if its name begins with one, and the rest of the name."""
-    found = _KIND.match(name)
-    return (found[1], name[found.end() :]) if found else (None, name)
+    match = _KIND.match(name)
+    return (match[1], name[match.end() :]) if match else (None, name)

@@ -33,18 +33,18 @@ def plain_code(text: str) -> str:
 
 def split_code(text: str) -> tuple[str, str]:
     """Return the code with which a text begins, if any, and the rest."""
-    found = _LEADING.fullmatch(text)
-    return (plain_code(found["code"]), found["name"]) if found else ("", text)
+    match = _LEADING.fullmatch(text)
+    return (plain_code(match["code"]), match["name"]) if match else ("", text)
 
 
 def number_of(code: str) -> str:
     """Return a code without its leading words."""
-    found = _NUMBER.search(code)
-    return found[0] if found else code
+    match = _NUMBER.search(code)
+    return match[0] if match else code
 
 
 def is_usable(code: str) -> bool:
-    """Tell whether a code is intact. Excel turns some codes into dates, rounded numbers or errors."""
+    """Return whether a code is intact. Excel turns some codes into dates, rounded numbers or errors."""
     return len(code) <= LONGEST_CODE and not _UNUSABLE.fullmatch(code)
 
 
@@ -57,13 +57,13 @@ class LostZeros:
 
     def restore(self, code: str, name: str) -> str:
         """Return 1.10 for a second 1.1 that has another name and follows 1.9."""
-        found = _DECIMAL.fullmatch(code)
-        if not found:
+        match = _DECIMAL.fullmatch(code)
+        if not match:
             return code
-        by_name, number = self._read.setdefault(code, {}), found[2]
+        by_name, number = self._read.setdefault(code, {}), match[2]
         if name not in by_name:
-            following = str(self._last.get(found[1], 0) + 1)
+            following = str(self._last.get(match[1], 0) + 1)
             if by_name and following.rstrip("0") == number:
                 number = following
-            by_name[name], self._last[found[1]] = f"{found[1]}.{number}", int(number)
+            by_name[name], self._last[match[1]] = f"{match[1]}.{number}", int(number)
         return by_name[name]

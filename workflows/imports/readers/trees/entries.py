@@ -1,4 +1,4 @@
-"""A goal while it is being read, and the questions about it."""
+"""Holds the goals while a tree is being read, and collects the questions about them."""
 
 from __future__ import annotations
 
@@ -45,11 +45,11 @@ class Report:
         choice = Choice(aspect=Aspect.CELL, subject=cell.address, sheet=cell.sheet, value="", source=cell)
         self._ask(Question(choice=choice, reason=reason, facts={"text": shortened(text, 80), **facts}))
 
-    def ask_row(self, at: Place, reason: str, text: str) -> None:
+    def ask_row(self, place: Place, reason: str, text: str) -> None:
         """Ask whether a row can be left out."""
-        role, source = RowRole.REJECTED.value, CellRef(at.sheet, at.row)
+        role, source = RowRole.REJECTED.value, CellRef(place.sheet, place.row)
         choice = Choice(
-            aspect=Aspect.ROW, subject=str(at.row), sheet=at.sheet, value=role, source=source, options=(role,)
+            aspect=Aspect.ROW, subject=str(place.row), sheet=place.sheet, value=role, source=source, options=(role,)
         )
         self._ask(Question(choice=choice, reason=reason, facts={"text": shortened(text, 80)}))
 

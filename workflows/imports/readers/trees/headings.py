@@ -16,7 +16,7 @@ from workflows.imports.readers.trees.codes import LEVELS, split_code
 
 CODE, PARENT, NAME, LEVEL, KPI, SELECTABLE = "tree_code", "parent", "name", "tree_level", "kpi", "selectable"
 DEPTH: Final = "depth"
-_NUMBER, _DETAIL = "number", "detail"  # They stand in for a missing code or name.
+_NUMBER, _DETAIL = "number", "detail"  # These columns are used if a table has no code or name column.
 _LEVEL: Final = rf"(?:(?:{LEVELS})(?:{LEVELS}|ย่อย|หลัก|การพัฒนา|ระดับ|ของ|ภาค|ฯ|s){{0,4}}|(?:ระดับ(?:ที่)?|level)\d)"
 _HEADINGS: Final = {
     PARENT: r"(?:รหัส)?(?:รายการ|หัวข้อ|เป้าหมาย)?(?:แม่|ระดับบน|ระดับเหนือ|ต้นสังกัด|(?:อยู่)?ภายใต้(?:รหัส)?)|parent(?:id|code)?",
@@ -32,20 +32,20 @@ _HEADINGS: Final = {
 _PATTERNS: Final = {field: re.compile(rf"(?:{pattern})(?:ถ้ามี|{pattern})?") for field, pattern in _HEADINGS.items()}
 
 
-def cell_text(row: Row, at: int | None) -> str:
+def cell_text(row: Row, position: int | None) -> str:
     """Return the text of a cell in one line. A dash counts as empty."""
-    text = tidy(shown(row.values[at])) if at is not None and at < len(row.values) else ""
+    text = tidy(shown(row.values[position])) if position is not None and position < len(row.values) else ""
     return "".join(filter(str.isprintable, text)) if text.strip("-–— ") else ""
 
 
 def row_texts(row: Row) -> dict[int, str]:
     """Return the filled cells of a row by column."""
-    return {at: text for at in range(len(row.values)) if (text := cell_text(row, at))}
+    return {position: text for position in range(len(row.values)) if (text := cell_text(row, position))}
 
 
-def has_codes(table: Table, at: int, *, named: bool) -> bool:
-    """Tell whether most cells of a column are a code, with or without a name after it."""
-    parts = [split_code(text) for text in {cell_text(row, at) for row in table.rows} if text]
+def has_codes(table: Table, position: int, *, named: bool) -> bool:
+    """Return whether most cells of a column hold a code. `named` selects codes with or without a name."""
+    parts = [split_code(text) for text in {cell_text(row, position) for row in table.rows} if text]
     return 2 * sum(bool(code) and bool(name) is named for code, name in parts) > len(parts)
 
 
@@ -54,50 +54,56 @@ def _field_of(heading: str) -> str | None:
 
 
 def _is_enough(fields: Collection[str]) -> bool:
-    return any(one in fields for one in (NAME, LEVEL, _DETAIL))
+    return any(field in fields for field in (NAME, LEVEL, _DETAIL))
 
 
 def _is_line(row: Row) -> bool:
     texts = row_texts(row).values()
-    return sum(bool(_field_of(plain_heading(text))) for text in texts) <= 1 or any(one[0].isdigit() for one in texts)
+    return sum(bool(_field_of(plain_heading(text))) for text in texts) <= 1 or any(text[0].isdigit() for text in texts)
 
 
 def _detect(sheet: Sheet) -> list[Table]:
     tables = []
-    for _rows, group in groupby(find_tables(sheet, _field_of, _is_enough, _is_line), lambda one: one.header_rows):
+    for _rows, group in groupby(find_tables(sheet, _field_of, _is_enough, _is_line), lambda table: table.header_rows):
         parts = list(group)  # Headings that repeat side by side are levels, not separate lists.
-        tables.append(_refined(replace(parts[0], columns=[one for part in parts for one in part.columns], span=None)))
+        tables.append(
+            _refined(replace(parts[0], columns=[column for part in parts for column in part.columns], span=None))
+        )
     return tables or _outline(sheet)
 
 
 def _refined(table: Table) -> Table:
-    """Settle the headings whose meaning depends on the cells or on the other columns."""
-    fields = {one.at: one.field for one in table.columns if not one.is_hidden}
-    for at, field in fields.items():
-        if field == LEVEL and fields.get(at + 1) in (NAME, _DETAIL) and has_codes(table, at, named=False):
-            fields[at], fields[at + 1] = CODE, NAME
-    names = [at for at, field in fields.items() if field in (NAME, LEVEL)] or table.of_field(_DETAIL)[:1]
+    """Resolve the headings whose meaning depends on the cells or on the other columns."""
+    fields = {column.at: column.field for column in table.columns if not column.is_hidden}
+    for position, field in fields.items():
+        if field == LEVEL and fields.get(position + 1) in (NAME, _DETAIL) and has_codes(table, position, named=False):
+            fields[position], fields[position + 1] = CODE, NAME
+    names = [position for position, field in fields.items() if field in (NAME, LEVEL)] or table.of_field(_DETAIL)[:1]
     if PARENT in fields.values():
         names = (table.of_field(NAME) or names)[:1]
     if len(names) == 1 and CODE not in fields.values() and not has_codes(table, names[0], named=True):
         fields |= dict.fromkeys(table.of_field(_NUMBER)[-1:], CODE)
     elif len(table.of_field(_NUMBER)) == len(names) > 1:
         fields |= dict.fromkeys(table.of_field(_NUMBER), CODE)
-    fields = {at: field for at, field in fields.items() if field in (CODE, PARENT, KPI, SELECTABLE)}
-    fields |= {at: DEPTH for at in table.of_field(DEPTH) if has_codes(table, at, named=False)}
+    fields = {position: field for position, field in fields.items() if field in (CODE, PARENT, KPI, SELECTABLE)}
+    fields |= {position: DEPTH for position in table.of_field(DEPTH) if has_codes(table, position, named=False)}
     fields |= dict.fromkeys(names, LEVEL if len(names) > 1 else NAME)
-    return replace(table, columns=[replace(one, field=fields.get(one.at)) for one in table.columns])
+    return replace(table, columns=[replace(column, field=fields.get(column.at)) for column in table.columns])
 
 
 def _outline(sheet: Sheet) -> list[Table]:
     """Recognise a table without headings, in which most rows are a code and a name."""
     cells = {row.number: row_texts(row) for row in sheet.rows}
-    joined = {number: one for number, one in cells.items() if one and all(all(split_code(it)) for it in one.values())}
-    if 2 * len(joined) <= len(cells):
+    coded_rows = {
+        number: texts
+        for number, texts in cells.items()
+        if texts and all(all(split_code(text)) for text in texts.values())
+    }
+    if 2 * len(coded_rows) <= len(cells):
         return []
-    places, first = sorted({at for one in joined.values() for at in one}), min(joined)
-    columns = [Column(at, "", LEVEL if len(places) > 1 else NAME) for at in places]
-    return [Table(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first])]
+    positions, first_row = sorted({position for texts in coded_rows.values() for position in texts}), min(coded_rows)
+    columns = [Column(position, "", LEVEL if len(positions) > 1 else NAME) for position in positions]
+    return [Table(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first_row])]
 
 
 TREES: Final = TableKind(

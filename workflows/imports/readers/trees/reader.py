@@ -51,43 +51,44 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
 
 
 def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
-    """Return the goals in the order of the tree."""
+    """Link each goal to its parent, and return the goals in depth-first order."""
     _complete_codes(entries, report)
     by_code = _unique(entries, report)
     by_name, by_number = defaultdict(list), dict[str, Entry]()
     for entry in by_code.values():
         by_name[canonical(entry.name)].append(entry)
-    shortened = {one.code.rstrip("0"): one for one in entries if one.is_restored}
+    by_truncated_code = {entry.code.rstrip("0"): entry for entry in entries if entry.is_restored}
     children = defaultdict[Entry | None, list[Entry]](list)
     for entry in by_code.values():
         if entry.parent:
             entry.parent = by_code[entry.parent.code]
         elif entry.parent_code:
-            entry.parent = _stated_parent(entry, by_code, by_name, shortened, report)
+            entry.parent = _stated_parent(entry, by_code, by_name, by_truncated_code, report)
         else:
             entry.parent = _implied_parent(entry, by_code, by_number, report)
         by_number[number_of(entry.code)] = entry
         children[entry.parent].append(entry)
-    ordered, waiting = [], children.pop(None, [])[::-1]
-    while waiting:
-        ordered.append(waiting.pop())
-        waiting += children.pop(ordered[-1], [])[::-1]
+    ordered, stack = [], children.pop(None, [])[::-1]
+    while stack:
+        ordered.append(stack.pop())
+        stack += children.pop(ordered[-1], [])[::-1]
+    # Goals that the walk did not reach are in or below a cycle. Follow their parents to find it.
     unreached, seen = next(iter(children), None), set()
     while unreached and unreached not in seen:
         seen.add(unreached)
         unreached = unreached.parent
     if unreached:
         report.ask_cell(unreached.parent_cell or unreached.cell, "tree_cycle", unreached.code)
-    return ordered + [one for group in children.values() for one in group]
+    return ordered + [entry for group in children.values() for entry in group]
 
 
 def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
     """Number the goals without a code, and qualify numbers that start again below each parent."""
-    uses = Counter((one.at.sheet, one.code) for one in entries)
+    uses = Counter((entry.at.sheet, entry.code) for entry in entries)
     restarting = {
-        (one.at.sheet, one.cell.column)
-        for one in entries
-        if one.parent and one.code and uses[one.at.sheet, one.code] > 1 and _is_local(one, one.parent)
+        (entry.at.sheet, entry.cell.column)
+        for entry in entries
+        if entry.parent and entry.code and uses[entry.at.sheet, entry.code] > 1 and _is_local(entry, entry.parent)
     }
     positions, numbered = Counter[Entry | None](), []
     for entry in entries:
@@ -97,15 +98,15 @@ def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
             entry.code = f"{number_of(parent.code)}.{positions[parent]}" if parent else str(positions[parent])
             numbered.append(entry)
         elif parent and (entry.at.sheet, entry.cell.column) in restarting:
-            own = number_of(entry.code)
-            entry.code = f"{entry.code.removesuffix(own)}{number_of(parent.code)}.{own.rpartition('.')[2]}"
+            number = number_of(entry.code)
+            entry.code = f"{entry.code.removesuffix(number)}{number_of(parent.code)}.{number.rpartition('.')[2]}"
             numbered.append(entry)
     if numbered:
         report.findings.append(Finding(code=Code.CODES_NUMBERED, at=numbered[0].at, text=numbered[0].code))
 
 
 def _is_local(entry: Entry, parent: Entry) -> bool:
-    """Tell whether a number can be unique only below its parent: 2, or 2.1 below such a 2."""
+    """Return whether a number is unique only within its parent, such as 2, or 2.1 below such a 2."""
     head, _dot, last = number_of(entry.code).rpartition(".")
     if head:
         return parent.parent is not None and head == number_of(parent.code) and _is_local(parent, parent.parent)
@@ -113,6 +114,7 @@ def _is_local(entry: Entry, parent: Entry) -> bool:
 
 
 def _unique(entries: Sequence[Entry], report: Report) -> dict[str, Entry]:
+    """Return the goals by code. Merge identical goals, and ask about unusable or conflicting codes."""
     by_code: dict[str, Entry] = {}
     for entry in entries:
         first = by_code.setdefault(entry.code, entry)
@@ -134,14 +136,15 @@ def _stated_parent(
     entry: Entry,
     by_code: Mapping[str, Entry],
     by_name: Mapping[str, Sequence[Entry]],
-    shortened: Mapping[str, Entry],
+    by_truncated_code: Mapping[str, Entry],
     report: Report,
 ) -> Entry | None:
+    """Return the goal that the parent column names by code or name. Ask if it is ambiguous or unknown."""
     stated, cell = entry.parent_code, entry.parent_cell or entry.cell
     if (longer := by_code.get(f"{stated}0")) and "." in stated and entry.code.startswith(f"{longer.code}."):
         return longer
-    if stated in shortened and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
-        report.ask_cell(cell, "tree_which_parent", stated, other=shortened[stated].code)
+    if stated in by_truncated_code and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
+        report.ask_cell(cell, "tree_which_parent", stated, other=by_truncated_code[stated].code)
     named = by_name.get(stated, ())
     parent = by_code.get(stated) or (named[0] if len(named) == 1 else by_code.get(split_code(stated)[0]))
     if parent is None and stated.lower() not in _NO_PARENT:
@@ -152,7 +155,7 @@ def _stated_parent(
 def _implied_parent(
     entry: Entry, by_code: Mapping[str, Entry], by_number: Mapping[str, Entry], report: Report
 ) -> Entry | None:
-    """1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
+    """Return the parent that a code implies: 1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
     code, above = entry.code, by_code[entry.above.code] if entry.above else None
     if code.isdecimal():
         is_running_number = "99" in by_code and "100" in by_code

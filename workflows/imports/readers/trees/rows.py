@@ -47,9 +47,9 @@ class CellLines:
     def __init__(self, table: Table, names: Sequence[int], codes: Mapping[int, int]) -> None:
         self._names, self._codes, self._kpis = names, codes, table.of_field(KPI)
         self._lines = {
-            cell_text(row, at): [text for line in value.splitlines() if (text := cell_text(Row(0, [line]), 0))]
+            cell_text(row, position): [text for line in value.splitlines() if (text := cell_text(Row(0, [line]), 0))]
             for row in table.rows
-            for at, value in enumerate(row.values)
+            for position, value in enumerate(row.values)
             if isinstance(value, str) and "\n" in value
         }
 
@@ -57,35 +57,48 @@ class CellLines:
         """Return a row for each goal. They share the indicator, unless it has one line for each of them."""
         if not any(text in self._lines for text in cells.values()):
             return [cells]
-        rows = [{at: text for at, text in cells.items() if at not in self._names and at not in self._codes.values()}]
+        rows = [
+            {
+                position: text
+                for position, text in cells.items()
+                if position not in self._names and position not in self._codes.values()
+            }
+        ]
         numbers = [""]
-        for at in self._names:
+        for position in self._names:
             positions = {number: index for index, number in enumerate(numbers)}
-            below: list[list[tuple[str, dict[int, str]]]] = [[] for _row in rows]
-            for goal in self._goals(cells, at):
+            children: list[list[tuple[str, dict[int, str]]]] = [[] for _row in rows]
+            for goal in self._goals(cells, position):
                 number = _number(next(iter(goal.values())))
                 index = positions.get(number.rpartition(".")[0], -1)
-                below[index].append((number, rows[index] | goal))
-            pairs = [one for index, some in enumerate(below) for one in some or [(numbers[index], rows[index])]]
+                children[index].append((number, rows[index] | goal))
+            pairs = [
+                pair
+                for index, child_pairs in enumerate(children)
+                for pair in child_pairs or [(numbers[index], rows[index])]
+            ]
             numbers, rows = [number for number, _row in pairs], [row for _code, row in pairs]
-        for at in self._kpis:
-            if len(lines := self._lines.get(cells.get(at, ""), [])) == len(rows):
-                rows = [row | {at: line} for row, line in zip(rows, lines, strict=True)]
+        for position in self._kpis:
+            if len(lines := self._lines.get(cells.get(position, ""), [])) == len(rows):
+                rows = [row | {position: line} for row, line in zip(rows, lines, strict=True)]
         return rows
 
-    def _goals(self, cells: dict[int, str], at: int) -> list[dict[int, str]]:
+    def _goals(self, cells: dict[int, str], position: int) -> list[dict[int, str]]:
         """Return the cells of each goal of one level, with the code first."""
-        lines, code_at = self._lines.get(cells.get(at, ""), []), self._codes.get(at, -1)
-        if code_at not in cells:
-            return [{at: text} for text in _items(lines or [cells[at]])] if at in cells else []
-        codes = _items(self._lines.get(cells[code_at], []))
+        lines, code_column = self._lines.get(cells.get(position, ""), []), self._codes.get(position, -1)
+        if code_column not in cells:
+            return [{position: text} for text in _items(lines or [cells[position]])] if position in cells else []
+        codes = _items(self._lines.get(cells[code_column], []))
         if len(codes) == len(lines) > 1:
-            return [{code_at: code, at: name} for code, name in zip(codes, lines, strict=True)]
-        return [{column: cells[column] for column in (code_at, at) if column in cells}]
+            return [{code_column: code, position: name} for code, name in zip(codes, lines, strict=True)]
+        return [{column: cells[column] for column in (code_column, position) if column in cells}]
 
 
 def _items(lines: Sequence[str]) -> list[str]:
-    """Start an item only where the numbering continues, because a wrapped name can also begin with a figure."""
+    """Group the lines of a cell into numbered items.
+
+    An item starts only where the numbering continues, because a wrapped name can also begin with a digit.
+    """
     items: list[list[str]] = []
     for line in lines:
         if not items or _number(line) in _successors(_number(items[-1][0])):
@@ -99,11 +112,11 @@ def _number(text: str) -> str:
 
 
 def _successors(number: str) -> list[str]:
-    """Return 3.1 and 2.2 for 2.1."""
+    """Return the numbers that can follow a number, such as 3.1 and 2.2 for 2.1."""
     parts = number.split(".") if re.fullmatch(r"\d{1,6}(?:\.\d{1,6}){0,9}", number) else []
     return [
-        ".".join([*parts[:at], str(int(part) + 1).zfill(len(part)), *["1"] * (len(parts) - at - 1)])
-        for at, part in enumerate(parts)
+        ".".join([*parts[:position], str(int(part) + 1).zfill(len(part)), *["1"] * (len(parts) - position - 1)])
+        for position, part in enumerate(parts)
     ]
 
 
@@ -115,10 +128,11 @@ class TreeRows:
         self._names = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
         self._merged, self._dittos = filled_down(table.sheet), Dittos()
         self._zeros = defaultdict[int, LostZeros](LostZeros)
-        self._coded = {at for at in self._names if has_codes(table, at, named=True)}
+        self._coded = {position for position in self._names if has_codes(table, position, named=True)}
         if len(self._coded) == len(self._names) and not table.of_field(CODE):
             self._names = _by_level(table, self._names)
         self._by_depth: dict[int, Entry] = {}
+        # The current goal of each level, by name column.
         self._path: dict[int, Entry] = {}
         self._seen: dict[tuple[Entry | None, str, str], Entry] = {}
         self._entries: list[Entry] = []
@@ -127,38 +141,39 @@ class TreeRows:
         """Read the table."""
         if not self._names:
             return []
-        columns = [one.at for one in self._table.columns if one.field and not one.is_hidden]
+        columns = [column.at for column in self._table.columns if column.field and not column.is_hidden]
         rows, is_signed = [], False
         for row in self._table.rows:
             texts = list(row_texts(row).values())
             is_signed = bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=is_signed)
             role = RowRole.NOTE if not texts or is_signed or is_note(texts) else RowRole.DATA
             if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
-                rows.append((row, {at: text for at in columns if (text := self._text(row, at))}))
+                rows.append((row, {position: text for position in columns if (text := self._text(row, position))}))
         codes, shared = self._code_columns([cells for _row, cells in rows])
         lines = CellLines(self._table, self._names, codes)
         for row, cells in rows:
-            before = len(self._entries)
-            deepest = max((at for at in self._names if at in cells), default=self._names[0])
+            previous_count = len(self._entries)
+            deepest = max((position for position in self._names if position in cells), default=self._names[0])
             if shared is not None:
                 self._read(row, cells, {deepest: shared})
             else:
                 for part in lines.split(cells):
                     self._read(row, part, codes)
-            self._tally.count(row, len(self._entries) - before)
+            self._tally.count(row, len(self._entries) - previous_count)
         return self._entries
 
-    def _text(self, row: Row, at: int) -> str:
-        text = cell_text(row, at) or cell_text(Row(row.number, [self._merged.get((row.number, at))]), 0)
-        cell, interpreter = CellRef(self._sheet, row.number, at), self._report.interpreter
+    def _text(self, row: Row, position: int) -> str:
+        """Return a cell's text after resolving merged cells, the user's correction and ditto marks."""
+        text = cell_text(row, position) or cell_text(Row(row.number, [self._merged.get((row.number, position))]), 0)
+        cell, interpreter = CellRef(self._sheet, row.number, position), self._report.interpreter
         typed = chosen(interpreter.given, Aspect.CELL, cell.address, self._sheet) if interpreter.given else None
         if typed not in (None, "keep"):
             self._report.corrected.add(cell)
             proposal = Choice(aspect=Aspect.CELL, subject=cell.address, sheet=self._sheet, value=text, source=cell)
             typed = cell_text(Row(row.number, [interpreter.decide(proposal).value]), 0)
-            is_code_only = at in self._names and all(split_code(text)) and not split_code(typed)[1]
+            is_code_only = position in self._names and all(split_code(text)) and not split_code(typed)[1]
             text = f"{typed} {split_code(text)[1]}" if is_code_only else typed
-        text = str(self._dittos.resolve(at, text))
+        text = str(self._dittos.resolve(position, text))
         if text in ERRORS:
             self._report.ask_cell(cell, "tree_unusable", text)
         return text
@@ -169,85 +184,95 @@ class TreeRows:
         if len(codes) == len(names):
             return dict(zip(names, codes, strict=True)), None
         if len(codes) == 1 and codes[0] < names[0]:
-            numbers, tops = ({cells[at] for cells in rows if at in cells} for at in (codes[0], names[0]))
-            if len(numbers) > len(tops):
+            numbers, top_level_names = (
+                {cells[position] for cells in rows if position in cells} for position in (codes[0], names[0])
+            )
+            if len(numbers) > len(top_level_names):
                 return {}, codes[0]
-        return {next((name for name in names if name > at), names[-1]): at for at in codes}, None
+        return {next((name for name in names if name > position), names[-1]): position for position in codes}, None
 
     def _read(self, row: Row, cells: dict[int, str], codes: dict[int, int]) -> None:
         place = Place(self._sheet, row.number)
-        levels = [at for at in self._names if at in cells or codes.get(at) in cells]
-        kpis = [cells[at] for at in self._table.of_field(KPI) if at in cells]
-        is_read = all(self._enter(place, cells, at, codes.get(at)) for at in levels)
+        levels = [position for position in self._names if position in cells or codes.get(position) in cells]
+        kpis = [cells[position] for position in self._table.of_field(KPI) if position in cells]
+        is_read = all(self._enter(place, cells, position, codes.get(position)) for position in levels)
         if not (is_read and self._path and (levels or kpis)):
             self._tally.reject(row)
             self._report.ask_row(place, "tree_incomplete", " ".join(row_texts(row).values()))
             return
-        deepest = next(reversed(self._path.values()))  # a blank cell continues the goal above
+        deepest = next(reversed(self._path.values()))  # A blank cell continues the goal above.
         deepest.kpis += kpis
         entry = self._path[levels[-1]] if levels else deepest
-        for at in self._table.of_field(DEPTH)[:1] if levels and len(self._names) == 1 else ():
-            self._indent(entry, CellRef(self._sheet, row.number, at), plain_code(cells.get(at, "")))
-        for at in self._table.of_field(SELECTABLE):
-            answer = plain_code(cells.get(at, "")).lower()
+        for position in self._table.of_field(DEPTH)[:1] if levels and len(self._names) == 1 else ():
+            self._indent(entry, CellRef(self._sheet, row.number, position), plain_code(cells.get(position, "")))
+        for position in self._table.of_field(SELECTABLE):
+            answer = plain_code(cells.get(position, "")).lower()
             entry.selectable &= answer not in _NO
             if answer not in _YES | _NO:
-                self._report.ask_cell(CellRef(self._sheet, row.number, at), "tree_yes_no", cells[at])
+                self._report.ask_cell(CellRef(self._sheet, row.number, position), "tree_yes_no", cells[position])
 
     def _indent(self, entry: Entry, cell: CellRef, depth: str) -> None:
         """Place a goal below the last one with a lower level number, unless its code or row names a parent."""
         if not re.fullmatch(r"[0-9]{1,2}", depth):
             self._report.ask_cell(cell, "tree_depth", depth)
             return
-        above = {level: one for level, one in self._by_depth.items() if level < int(depth)}
-        entry.above, self._by_depth = above.get(max(above, default=-1)), above | {int(depth): entry}
+        ancestors = {level: ancestor for level, ancestor in self._by_depth.items() if level < int(depth)}
+        entry.above, self._by_depth = ancestors.get(max(ancestors, default=-1)), ancestors | {int(depth): entry}
 
-    def _enter(self, place: Place, cells: dict[int, str], at: int, code_at: int | None) -> bool:
+    def _enter(self, place: Place, cells: dict[int, str], position: int, code_column: int | None) -> bool:
         """Make a cell the current goal of its level. Return false if it lacks its code or name."""
-        code, name = split_code(cells.get(at, ""))
-        column, current = at, self._path.get(at)
-        if code_at is not None and code_at in cells:
-            column, stated = code_at, plain_code(cells[code_at])
-            if at not in cells and current and current.code == stated:
+        code, name = split_code(cells.get(position, ""))
+        column, current = position, self._path.get(position)
+        if code_column is not None and code_column in cells:
+            column, stated = code_column, plain_code(cells[code_column])
+            if position not in cells and current and current.code == stated:
                 return True
-            if at not in cells:
-                code, name = split_code(cells[code_at])  # a heading that is merged across both columns
+            if position not in cells:
+                code, name = split_code(cells[code_column])  # a heading that is merged across both columns
             elif code != stated or not name:
-                code, name = stated, cells[at]
-        elif at not in self._coded and not _PUNCTUATED.match(cells[at]) and code.isdecimal():
-            code, name = "", cells[at]  # a name that begins with a figure
+                code, name = stated, cells[position]
+        elif position not in self._coded and not _PUNCTUATED.match(cells[position]) and code.isdecimal():
+            code, name = "", cells[position]  # a name that begins with a figure
         elif not name:
-            name = cells[at]
+            name = cells[position]
         if current and not code and name == current.name:
             return True
-        if not name or (not code and code_at is not None):
+        if not name or (not code and code_column is not None):
             return False
-        self._add(place, cells, at, column, (code, name))
+        self._add(place, cells, position, column, (code, name))
         return True
 
-    def _add(self, place: Place, cells: dict[int, str], at: int, column: int, goal: tuple[str, str]) -> None:
+    def _add(self, place: Place, cells: dict[int, str], position: int, column: int, goal: tuple[str, str]) -> None:
         code, name = goal
         restored = self._zeros[column].restore(code, name)
-        above = {level: one for level, one in self._path.items() if level in self._names[: self._names.index(at)]}
+        ancestors = {
+            level: ancestor
+            for level, ancestor in self._path.items()
+            if level in self._names[: self._names.index(position)]
+        }
         entry = Entry(place, CellRef(self._sheet, place.row, column), restored, name)
-        entry.parent = next(reversed(above.values()), None)
-        for parent_at in self._table.of_field(PARENT)[:1]:
-            entry.parent_code = plain_code(cells.get(parent_at, ""))
-            entry.parent_cell = CellRef(self._sheet, place.row, parent_at)
-        known = self._seen.setdefault((entry.parent, restored, name), entry) if len(self._names) > 1 else entry
-        if known is entry:
+        entry.parent = next(reversed(ancestors.values()), None)
+        for parent_column in self._table.of_field(PARENT)[:1]:
+            entry.parent_code = plain_code(cells.get(parent_column, ""))
+            entry.parent_cell = CellRef(self._sheet, place.row, parent_column)
+        first_occurrence = (
+            self._seen.setdefault((entry.parent, restored, name), entry) if len(self._names) > 1 else entry
+        )
+        if first_occurrence is entry:
             self._entries.append(entry)
             entry.is_restored = restored != code
             if entry.is_restored:
                 self._report.findings.append(Finding(code=Code.CODE_RESTORED, at=place, text=restored))
-        if known is not self._path.get(at):
-            self._path = above | {at: known}
+        if first_occurrence is not self._path.get(position):
+            self._path = ancestors | {position: first_occurrence}
 
 
 def _by_level(table: Table, columns: list[int]) -> list[int]:
     """Put the column with 1 before the column with 1.1, if the codes of every row confirm that order."""
-    rows = [{at: number_of(split_code(cell_text(row, at))[0]) for at in columns} for row in table.rows]
-    ordered = sorted(columns, key=lambda at: max(codes[at].count(".") for codes in rows))
-    pairs = [(one[upper], one[lower]) for one in rows for upper, lower in pairwise(ordered)]
+    rows = [
+        {position: number_of(split_code(cell_text(row, position))[0]) for position in columns} for row in table.rows
+    ]
+    ordered = sorted(columns, key=lambda position: max(codes[position].count(".") for codes in rows))
+    pairs = [(codes[upper], codes[lower]) for codes in rows for upper, lower in pairwise(ordered)]
     fits = [lower.startswith(f"{upper}.") for upper, lower in pairs if upper and lower]
     return ordered if fits and all(fits) else columns

@@ -1,4 +1,7 @@
-"""Numbers and money as people write them: 1,250,000.-, (500), ๒.๕ ล้านบาท, or in millions as the heading says."""
+"""Parses numbers and money as people write them, such as 1,250,000.-, (500) or ๒.๕ ล้านบาท.
+
+A heading can also state that its amounts are in thousands or millions.
+"""
 
 from __future__ import annotations
 
@@ -15,18 +18,19 @@ from workflows.imports.readers.values.scales import in_unit
 
 """In one baht."""
 SMALL: Final = 1_000 * SATANG_PER_BAHT
-"""Less than this is no money of a project: millions were meant."""
+"""A smaller amount is implausible for a project, and probably means millions."""
 
 CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
 """The mark that ends a typed amount, as in `1,500.-` and `1,500-.`."""
 _NUMBER: Final = re.compile(
     rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
 )
-_PLAIN: Final = re.compile(r"(?:\d{1,20}|\d{1,3}(?:,\d{3}){1,5})(\.\d{1,20})?", re.ASCII)  # Most cells need no more.
+# The fast path for most cells.
+_PLAIN: Final = re.compile(r"(?:\d{1,20}|\d{1,3}(?:,\d{3}){1,5})(\.\d{1,20})?", re.ASCII)
 _SCIENTIFIC: Final = re.compile(r"-?\d(?:\.\d{1,17})?[eE][+-][01]?\d")  # Statistics programs export 1e+05.
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
-"""A number whose point may part the thousands."""
+"""Matches a number whose point may be a thousands separator."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
 _TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _SCALE: Final = re.compile(
@@ -53,31 +57,31 @@ _NOTHING: Final = re.compile(
 )
 _YEAR: Final = re.compile(r"2[05]\d\d\s*")
 _NOISE: Final = Decimal("1e-8")
-"""Of a satang: what a spreadsheet's binary sums are off by."""
+"""The floating-point error that a spreadsheet's sums can have, in satang."""
 _LONGEST: Final = 60
 _LONGEST_TITLE: Final = 500
 
 
 def read_number(value: Value) -> Decimal | None:
-    """Return the number of a cell; None of an empty one, of `-` and of what is no number."""
+    """Return the number in a cell, or None if the cell is empty, `-` or not a number."""
     if isinstance(value, str) and (plain := _PLAIN.fullmatch(value)):
         return Decimal(value.replace(",", "") + ("" if plain[1] else ".0"))
     if isinstance(value, int | float):
-        found = Decimal(repr(value))
-        return found if found.is_finite() else None
+        number = Decimal(repr(value))
+        return number if number.is_finite() else None
     text = _in_one_line(value)
-    found_text = _NUMBER.fullmatch(text) if len(text) <= _LONGEST else None
-    if found_text is None:
+    match = _NUMBER.fullmatch(text) if len(text) <= _LONGEST else None
+    if match is None:
         return Decimal(text) if _SCIENTIFIC.fullmatch(text) else None
-    return _of(found_text)
+    return _of(match)
 
 
 def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> int | None:
-    """Return the money of a cell in satang; None of what is none, or `would_be_cut`.
+    """Return a cell's amount in satang, or None if it has no amount or `would_be_cut` is true.
 
     Args:
-        value: `1,250,000`, `2.5 ล้านบาท`, `500 บาท`.
-        heading: Of the column, which may say in what the amounts are: `งบประมาณ (ล้านบาท)`; what the cell says wins.
+        value: The cell, such as `1,250,000`, `2.5 ล้านบาท` or `500 บาท`.
+        heading: The column's heading, which may state the unit, as in `งบประมาณ (ล้านบาท)`. A unit in the cell wins.
         scale: The column's unit in baht, if it is already known.
     """
     if scale and isinstance(value, int):
@@ -93,7 +97,7 @@ def typed_money(text: str) -> int | None:
 
 
 def would_be_cut(value: Value) -> bool:
-    """Tell whether an amount is so small that millions may be meant, and has digits below the satang: `1.2345`."""
+    """Return whether an amount is small enough to mean millions and has fractions of a satang: `1.2345`."""
     satang = _satang(value, 1)
     return satang is not None and _is_cut(satang)
 
@@ -112,44 +116,47 @@ def _satang(value: Value, scale: int) -> Decimal | None:
         figures = SPELLED_AMOUNT.sub("", text).strip("()- ")
         return spelled * SATANG_PER_BAHT if not figures or _satang(figures, 1) == spelled * SATANG_PER_BAHT else None
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
-    found = _NUMBER.match(text) if len(text) <= _LONGEST else None
-    number = _of(found) if found else None
-    said = _SCALE.fullmatch(text[found.end() :].strip()) if found else None
-    if number is None or said is None:
+    match = _NUMBER.match(text) if len(text) <= _LONGEST else None
+    number = _of(match) if match else None
+    unit = _SCALE.fullmatch(text[match.end() :].strip()) if match else None
+    if number is None or unit is None:
         return None
-    scale = _times(said["times"]) if said["times"] else 1 if said[0].strip(".-") else scale
+    scale = _times(unit["times"]) if unit["times"] else 1 if unit[0].strip(".-") else scale
     return number * scale * SATANG_PER_BAHT
 
 
 def split_multiplier(unit: str) -> tuple[int, str]:
     """Return the multiplier with which a unit begins, and the rest: 1,000,000 and `คน` for `ล้านคน`."""
-    found = re.match(rf"(?:(?:{'|'.join(_TIMES)})(?!ละ|ธ) ?)+", unit)
-    return (_times(found[0]), unit[found.end() :]) if found else (1, unit)
+    match = re.match(rf"(?:(?:{'|'.join(_TIMES)})(?!ละ|ธ) ?)+", unit)
+    return (_times(match[0]), unit[match.end() :]) if match else (1, unit)
 
 
 def says_times(text: str) -> bool:
-    """Tell whether a text has a word that multiplies: `1.5 แสน`, `ล้านคน`."""
+    """Return whether a text contains a multiplier word, as in `1.5 แสน` or `ล้านคน`."""
     return _times(text) > 1
 
 
 def scale_of(heading: str) -> int:
-    """Return how many baht the unit of a heading is: 1,000,000 of `(ล้านบาท)`, 1 where it names none."""
+    """Return the unit of a heading in baht: 1,000,000 for `(ล้านบาท)`, or 1 if it names no unit."""
     return named_scale(heading) or 1
 
 
 @lru_cache(maxsize=256)
 def named_scale(text: str) -> int | None:
-    """Return how many baht the unit is that a heading or title names; `วงเงิน 50 ล้านบาท` is an amount and names none."""
-    for found in _IN_HEADING.finditer(_without_spelled_amounts(text)):
-        if found["alone"] or not found["amount"] or _YEAR.fullmatch(found["amount"]):
-            return _times(found["times"] or found["alone"] or "")
+    """Return the unit, in baht, that a heading or title names.
+
+    An amount such as `วงเงิน 50 ล้านบาท` does not count as a unit.
+    """
+    for match in _IN_HEADING.finditer(_without_spelled_amounts(text)):
+        if match["alone"] or not match["amount"] or _YEAR.fullmatch(match["amount"]):
+            return _times(match["times"] or match["alone"] or "")
     return None
 
 
 def declared_scale(text: str) -> int | None:
     """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Mentioning money is not enough."""
-    found = _DECLARATION.search(_without_spelled_amounts(text))
-    return _times(found["times"] or found["alone"] or "") if found else None
+    match = _DECLARATION.search(_without_spelled_amounts(text))
+    return _times(match["times"] or match["alone"] or "") if match else None
 
 
 def _without_spelled_amounts(text: str) -> str:
@@ -157,33 +164,37 @@ def _without_spelled_amounts(text: str) -> str:
 
 
 def says_nothing(value: Value) -> bool:
-    """Tell whether a cell is empty or says so: `-`, `n/a`, `ไม่มีข้อมูล`."""
+    """Return whether a cell is empty or holds a placeholder such as `-`, `n/a` or `ไม่มีข้อมูล`."""
     return value is None or (isinstance(value, str) and _NOTHING.fullmatch(canonical(value)) is not None)
 
 
 def _in_one_line(value: Value) -> str:
-    """Return the text of a cell; none of numbers below each other, which would look like groups of one."""
+    """Return a cell's text on one line.
+
+    Numbers on separate lines give an empty string, because they would look like the digit groups of one number.
+    """
     text = shown(value)
     text = "" if _ON_TWO_LINES.search(text) else canonical(text)
-    return text.replace(".", ",") if _BY_POINTS.fullmatch(text) else text  # two points can only part thousands
+    # Several points are thousands separators.
+    return text.replace(".", ",") if _BY_POINTS.fullmatch(text) else text
 
 
 def _in_baht(text: str) -> str:
-    for written, meant in _OTHERWISE:
-        text = written.sub(meant, text)
+    for pattern, thai_unit in _OTHERWISE:
+        text = pattern.sub(thai_unit, text)
     return text
 
 
-def _of(found: re.Match[str]) -> Decimal | None:
-    whole, _, part = found["digits"].strip().partition(".")
+def _of(match: re.Match[str]) -> Decimal | None:
+    whole, _, fraction = match["digits"].strip().partition(".")
     if whole and not _GROUPS.fullmatch(whole.strip()):
         return None
-    number = Decimal(f"{whole.replace(',', '').replace(' ', '') or 0}.{part or 0}")
-    return -number if found["minus"] else number
+    number = Decimal(f"{whole.replace(',', '').replace(' ', '') or 0}.{fraction or 0}")
+    return -number if match["minus"] else number
 
 
-def _times(words: str) -> int:
-    times = 1
-    for word in re.findall("|".join(_TIMES), words):
-        times *= _TIMES[word]
-    return times
+def _times(text: str) -> int:
+    multiplier = 1
+    for word in re.findall("|".join(_TIMES), text):
+        multiplier *= _TIMES[word]
+    return multiplier

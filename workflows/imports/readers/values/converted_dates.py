@@ -27,32 +27,32 @@ _FEWEST_DAYS: Final = 3
 def with_restored_dates(
     table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern = Pattern.ANY
 ) -> Table:
-    """Return the table with the dates that were typed into some of its columns."""
+    """Return the table with the dates in `columns` restored to what was originally typed."""
     return _with_order(_with_years(table, columns, interpreter), columns, interpreter, pattern)
 
 
 def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) -> Table:
-    """Excel stores a typed 70, which means B.E. 2570, as 1970."""
+    """Restore two-digit Buddhist years. Excel stores a typed 70, which means B.E. 2570, as 1970."""
     years = {
-        at: {int(found[0]): row for row, value in _cells(table, at) if (found := _YEAR.search(_text(value)))}
-        for at in columns
+        column: {int(match[0]): row for row, value in _cells(table, column) if (match := _YEAR.search(_text(value)))}
+        for column in columns
     }
-    if all(year >= _PLAUSIBLE_FROM for found in years.values() for year in found):
+    if all(year >= _PLAUSIBLE_FROM for column_years in years.values() for year in column_years):
         return table
-    for at in filter(years.get, columns):
-        latest, sheet = max(years[at]), table.sheet.name
+    for column in filter(years.get, columns):
+        latest, sheet = max(years[column]), table.sheet.name
         choice = Choice(
             aspect=Aspect.SHORT_YEARS,
-            subject=table.subject(at),
+            subject=table.subject(column),
             sheet=sheet,
             value="buddhist",
-            source=CellRef(sheet, years[at][latest], at),
+            source=CellRef(sheet, years[column][latest], column),
             options=("buddhist", "keep"),
         )
         if latest >= _PLAUSIBLE_FROM:
             interpreter.ask(choice, "short_years", text=str(latest))
         if interpreter.decide(choice).value == "buddhist":
-            table = _changed(table, [at], _shifted)
+            table = _changed(table, [column], _shifted)
     return table
 
 
@@ -62,28 +62,34 @@ def _text(value: Value) -> str:
 
 
 def _shifted(value: Value) -> Value:
-    text, count = _YEAR.subn(lambda found: str(int(found[0]) + _SHIFT), _text(value))
+    text, count = _YEAR.subn(lambda match: str(int(match[0]) + _SHIFT), _text(value))
     if not count:
         return value
     return (read_date(text) or text) if isinstance(value, dt.date) else text
 
 
 def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern) -> Table:
-    """Excel with the other date order swaps day and month up to the 12th, and leaves later dates as text."""
-    cells = {at: [*_cells(table, at)] for at in columns}
-    stored = [(row, at, value) for at in columns for row, value in cells[at] if isinstance(value, dt.date)]
-    example = next(((row, at) for row, at, day in stored if day.day != day.month), None)
-    if example is None or any(day.day > _MONTHS for _row, _at, day in stored):
+    """Restore dates whose day and month were swapped.
+
+    If Excel is set to the other date order, it swaps them up to the 12th and leaves later dates as text.
+    """
+    cells = {column: [*_cells(table, column)] for column in columns}
+    stored = [(row, column, value) for column in columns for row, value in cells[column] if isinstance(value, dt.date)]
+    example = next(((row, column) for row, column, day in stored if day.day != day.month), None)
+    if example is None or any(day.day > _MONTHS for _row, _column, day in stored):
         return table
-    texts = [value for at in columns for _row, value in cells[at] if isinstance(value, str) and _NUMERIC.match(value)]
+    texts = [
+        value for column in columns for _row, value in cells[column] if isinstance(value, str) and _NUMERIC.match(value)
+    ]
+    # Count the orders in which each text is a valid date. Excel leaves as text those that fit only one.
     orders = {bool(read_date(text)) + bool(read_date(text, month_first=True)) for text in texts} - {0}
     values = [value for _row, value in cells[example[1]]]
-    kept, swapped = _days(values), _days([*map(_swapped, values)])
+    unchanged, swapped = _days(values), _days([*map(_swapped, values)])
     if orders:
-        is_suspect = orders == {1} and _irregularity(swapped, pattern) <= _irregularity(kept, pattern)
+        is_suspect = orders == {1} and _irregularity(swapped, pattern) <= _irregularity(unchanged, pattern)
     else:
         is_one_month = len({day.replace(day=1) for day in swapped}) == 1
-        is_suspect = pattern is Pattern.CLUSTERED and is_one_month and len(set(kept)) >= _FEWEST_DAYS
+        is_suspect = pattern is Pattern.CLUSTERED and is_one_month and len(set(unchanged)) >= _FEWEST_DAYS
     choice = Choice(
         aspect=Aspect.SWAPPED_DATES,
         subject=table.subject(example[1]),
@@ -102,8 +108,10 @@ def _swapped(value: Value) -> Value:
 
 def _days(values: Sequence[Value]) -> list[dt.date]:
     days = (
-        common_era(one) if isinstance(one, dt.date) else read_date(str(one)) or read_date(str(one), month_first=True)
-        for one in values
+        common_era(cell)
+        if isinstance(cell, dt.date)
+        else read_date(str(cell)) or read_date(str(cell), month_first=True)
+        for cell in values
     )
     return [*filter(None, days)]
 
@@ -117,14 +125,16 @@ def _irregularity(days: Sequence[dt.date], pattern: Pattern) -> int:
     return sum(day.day != 1 for day in days)
 
 
-def _cells(table: Table, at: int) -> Iterator[tuple[int, Value]]:
-    return ((row.number, row.values[at]) for row in table.rows if at < len(row.values) and row.values[at])
+def _cells(table: Table, column: int) -> Iterator[tuple[int, Value]]:
+    return ((row.number, row.values[column]) for row in table.rows if column < len(row.values) and row.values[column])
 
 
 def _changed(table: Table, columns: Collection[int], change: Callable[[Value], Value]) -> Table:
-    """Change the sheet too, because merged cells take their values from it."""
+    """Apply a change to some columns of a table, and of its sheet, from which merged cells are read."""
     rows = {
-        row.number: Row(row.number, [change(one) if at in columns else one for at, one in enumerate(row.values)])
+        row.number: Row(
+            row.number, [change(cell) if column in columns else cell for column, cell in enumerate(row.values)]
+        )
         for row in table.rows
     }
     sheet = table.sheet

@@ -22,12 +22,12 @@ _AM_PM: Final = re.compile(r"\d ?[AP]M\b", re.IGNORECASE)
 _TIMESTAMP: Final = re.compile(r"\d \d\d?:\d\d(?!.*น\.)")  # Thai forms put a comma before the time
 _THAI: Final = re.compile("[ก-๙]")
 _MONTHS: Final = 12
-_FEWEST_DAYS: Final = 3  # whose sequence is evidence
+_FEWEST_DAYS: Final = 3  # The sequence of fewer dates is no evidence.
 _SHORTER_BY: Final = 4
 
 
 class Pattern(Enum):
-    """What is known about the dates of a kind of list."""
+    """The pattern that the dates in a kind of list are expected to follow."""
 
     ANY = auto()
     SORTED = auto()  # They are usually in chronological order.
@@ -79,32 +79,36 @@ def month_first_columns(
     """
     headings = {column.at: column.heading for column in table.columns}
     guesses = {}
-    for at in columns:
-        if dates := _dates((row.number, shown(row.values[at])) for row in table.rows if at < len(row.values)):
-            guesses[at] = _guess(dates, headings.get(at, ""), pattern, (weekdays or {}).get(at, {}))
+    for position in columns:
+        if dates := _dates(
+            (row.number, shown(row.values[position])) for row in table.rows if position < len(row.values)
+        ):
+            guesses[position] = _guess(dates, headings.get(position, ""), pattern, (weekdays or {}).get(position, {}))
     decided: dict[int, Choice] = {}
-    for at, guess in sorted(guesses.items(), key=lambda item: -item[1].strength):
+    for position, guess in sorted(guesses.items(), key=lambda item: -item[1].strength):
         choice = Choice(
             aspect=Aspect.DATE_ORDER,
             value="mdy" if guess.month_first else "dmy",
             sheet=table.sheet.name,
-            subject=table.subject(at),
+            subject=table.subject(position),
             origin=Origin.FILE if guess.strength > _Strength.DOUBTFUL else Origin.ASSUMED,
-            source=CellRef(table.sheet.name, guess.date.row, at),
+            source=CellRef(table.sheet.name, guess.date.row, position),
             options=("dmy", "mdy"),
         )
         if decided and guess.strength < _Strength.LIKELY:
             best = next(iter(decided.values()))
-            decided[at] = interpreter.decide(replace(choice, value=best.value, source=best.source))
+            decided[position] = interpreter.decide(replace(choice, value=best.value, source=best.source))
         elif guess.strength in {_Strength.DOUBTFUL, _Strength.CONFLICTING}:
-            decided[at] = interpreter.ask(choice, "date_order", column=letters(at), text=guess.date.parts[0])
+            decided[position] = interpreter.ask(
+                choice, "date_order", column=letters(position), text=guess.date.parts[0]
+            )
         else:
-            decided[at] = interpreter.decide(choice)
-    return {at for at, choice in decided.items() if choice.value == "mdy"}
+            decided[position] = interpreter.decide(choice)
+    return {position for position, choice in decided.items() if choice.value == "mdy"}
 
 
 def writes_month_first(texts: Iterable[str]) -> bool:
-    """Tell whether pasted dates put the month first. Without good evidence the day comes first."""
+    """Return whether pasted dates put the month first. Without good evidence, the day comes first."""
     dates = _dates(enumerate(texts))
     guess = _guess(dates, "", Pattern.ANY, {}) if dates else None
     return guess is not None and guess.month_first and guess.strength >= _Strength.LIKELY
@@ -114,10 +118,11 @@ def _dates(cells: Iterable[tuple[int, str]]) -> list[_Date]:
     first_rows: dict[str, int] = {}
     for row, text in cells:
         first_rows.setdefault(text, row)
-    return [_Date(row, text, found) for text, row in first_rows.items() for found in _NUMERIC.finditer(canonical(text))]
+    return [_Date(row, text, match) for text, row in first_rows.items() for match in _NUMERIC.finditer(canonical(text))]
 
 
 def _guess(dates: Sequence[_Date], heading: str, pattern: Pattern, weekdays: Mapping[int, str]) -> _Guess:
+    """Guess the date order of one column, and rate the strength of the evidence."""
     example = next((date for date in dates if date.is_ambiguous), None)
     is_thai = all(is_buddhist(int(date.parts[4])) or not date.cell[:1].isascii() for date in dates)
     proofs: dict[bool | None, list[_Date]] = {False: [], True: [], None: []}

@@ -1,4 +1,4 @@
-"""Dates as offices write them: in either era, with Thai digits, with months in words, long or short, or as numbers."""
+"""Parses dates in the Buddhist or common era, with Thai digits, and with named or numeric months."""
 
 from __future__ import annotations
 
@@ -34,20 +34,21 @@ _AMERICAN: Final = re.compile(
 )
 _MONTH_ONLY: Final = re.compile(rf"(?:เดือน\s*)?{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}})", re.IGNORECASE)
 _YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
-_SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # as Excel keeps days: 46447
+_SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # Excel's serial number of a day, such as 46447.
 _SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
 _SAME_SOUND: Final = str.maketrans("ฏดณ", "ฎฎน")  # common misspellings, such as กรกฏาคม
-_SHORTEST_NAME: Final = 4  # of a month: "เมษา"
+_SHORTEST_NAME: Final = 4  # The length of a spoken form such as "เมษา".
 _REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
 _LONGEST: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
-BUDDHIST_FROM: Final = 2400  # no day is written for such a year of the common era
+BUDDHIST_FROM: Final = 2400  # Years from this one onwards are in the Buddhist era.
 _CENTURY: Final = 100
-_SHORT_BUDDHIST_FROM: Final = 40  # "69" is 2569; "26" is 2026: the two do not meet before 2583
+# "69" means B.E. 2569 and "26" means 2026. This rule is unambiguous until B.E. 2583.
+_SHORT_BUDDHIST_FROM: Final = 40
 
 
 @dataclass(frozen=True, slots=True)
 class ToldDate:
-    """A date as precisely as somebody tells it: a day, a month or a year."""
+    """A date that is known to the day, the month or only the year, as its first and last possible day."""
 
     first: dt.date
     last: dt.date
@@ -65,11 +66,11 @@ class ToldDate:
 
 
 def read_date(text: str, *, month_first: bool = False) -> dt.date | None:
-    """Return the day that a text says, None where it says none.
+    """Return the date in a text, or None if the text is not a date.
 
     Args:
         text: `2026-04-13`, `13/4/2569`, `๑๓ เม.ย. ๖๙`, `วันจันทร์ที่ 13 เมษายน พ.ศ. 2569`, `13-Apr-26`, `20260413`.
-        month_first: Whether `4/13/2026` is written, not `13/4/2026`.
+        month_first: Whether numeric dates are written as `4/13/2026` instead of `13/4/2026`.
     """
     return _read(canonical(text), month_first=month_first)
 
@@ -78,27 +79,31 @@ def _read(text: str, *, month_first: bool) -> dt.date | None:
     if len(text) > _LONGEST:
         return None
     month: int | None
-    if found := _ISO.fullmatch(text):
-        year, month, day = found[1], int(found[3] or found[5]), found[4] or found[6]
-    elif found := _NUMBERS.fullmatch(text):
-        year, month, day = found[3], int(found[1 if month_first else 2]), found[2 if month_first else 1]
-    elif found := _WORDS.fullmatch(text):
-        year, month, day = found[3], month_of(found[2]), found[1]
-    elif found := _AMERICAN.fullmatch(text):
-        year, month, day = found[3], month_of(found[1]), found[2]
+    if match := _ISO.fullmatch(text):
+        year, month, day = match[1], int(match[3] or match[5]), match[4] or match[6]
+    elif match := _NUMBERS.fullmatch(text):
+        year, month, day = match[3], int(match[1 if month_first else 2]), match[2 if month_first else 1]
+    elif match := _WORDS.fullmatch(text):
+        year, month, day = match[3], month_of(match[2]), match[1]
+    elif match := _AMERICAN.fullmatch(text):
+        year, month, day = match[3], month_of(match[1]), match[2]
     else:
         return None
     date = _date(int(year), month, int(day)) if month else None
-    return thai_day(date, found["time"]) if date and found["time"] else date
+    return thai_day(date, match["time"]) if date and match["time"] else date
 
 
 def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
-    """Return the date of a cell in a column of dates: there a number is one, too, and a month or a year may do."""
+    """Parse a cell of a date column, which may also hold a serial number or only a month or year."""
     text = _REMARK.sub("", canonical(str(value or "")))
     if isinstance(value, dt.date):
         day = common_era(value)
     elif _SERIAL.fullmatch(text):
-        day = common_era(found) if _SERIALS[0] < float(text) < _SERIALS[1] and (found := date_of(float(text))) else None
+        day = (
+            common_era(serial_date)
+            if _SERIALS[0] < float(text) < _SERIALS[1] and (serial_date := date_of(float(text)))
+            else None
+        )
     else:
         day = _read(text, month_first=month_first)
     return ToldDate(day, day) if day is not None else _without_day(text)
@@ -107,16 +112,16 @@ def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
 def _without_day(text: str) -> ToldDate | None:
     if len(text) > _LONGEST:
         return None
-    if (found := _MONTH_ONLY.fullmatch(text)) and (month := month_of(found[1])):
-        first = _date(int(found[2]), month, 1)
+    if (match := _MONTH_ONLY.fullmatch(text)) and (month := month_of(match[1])):
+        first = _date(int(match[2]), month, 1)
         return ToldDate.of_month(first.year, month) if first else None
-    if (found := _YEAR_ONLY.fullmatch(text)) and (first := _date(int(found[1]), 1, 1)):
+    if (match := _YEAR_ONLY.fullmatch(text)) and (first := _date(int(match[1]), 1, 1)):
         return ToldDate(first, dt.date(first.year, 12, 31))
     return None
 
 
 def common_era(day: dt.date) -> dt.date | None:
-    """Return a day whose year may be one of the Buddhist era; None where no calendar has it."""
+    """Convert a date that may have a Buddhist year to the common era. Return None if it does not exist."""
     return _date(day.year, day.month, day.day)
 
 
@@ -126,22 +131,22 @@ def month_of(word: str) -> int | None:
     for names in (MONTHS, _SHORT):
         if plain in names:
             return names.index(plain) + 1
-    spoken = [
+    prefix_matches = [
         number for number, name in enumerate(MONTHS, 1) if len(plain) >= _SHORTEST_NAME and name.startswith(plain)
     ]
-    if spoken:
-        return spoken[0]
+    if prefix_matches:
+        return prefix_matches[0]
     return _ENGLISH.index(plain[:3]) + 1 if plain[:3] in _ENGLISH else None
 
 
 def is_buddhist(year: int) -> bool:
-    """Tell whether a year of two or four digits is in the Buddhist era."""
+    """Return whether a year of two or four digits is in the Buddhist era."""
     return year >= BUDDHIST_FROM or _SHORT_BUDDHIST_FROM <= year < _CENTURY
 
 
 def _date(year: int, month: int, day: int) -> dt.date | None:
-    whole = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
+    full_year = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
     try:
-        return dt.date(to_common_year(whole) if whole >= BUDDHIST_FROM else whole, month, day)
+        return dt.date(to_common_year(full_year) if full_year >= BUDDHIST_FROM else full_year, month, day)
     except ValueError:
         return None

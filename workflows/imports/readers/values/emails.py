@@ -1,4 +1,4 @@
-"""E-mail addresses as people type them into lists: in capitals, with mailto:, with words and line breaks around."""
+"""Extracts email addresses from cells that may also have capitals, `mailto:`, words and line breaks."""
 
 from __future__ import annotations
 
@@ -16,20 +16,23 @@ _MISTYPED: Final = re.compile(
     r"|(?:^|\s)[a-z0-9._-]+[,;][a-z0-9._-]+@"
     r"|[a-z0-9][ก-๙]{1,2}[a-z0-9._-]*@|@[a-z0-9.-]+[ก-๙]{1,2}[a-z.]"
 )
-"""A comma or a blank for a full stop, a Thai key in between: either side of it would be another's address."""
+"""Matches a comma or space typed for a full stop, or a stray Thai character.
+
+The valid part of such a text could be somebody else's address.
+"""
 _CUT_OFF: Final = re.compile(r"(?:\.\s+|\s+\.)(?=(?:[a-z]+\.)*(?:th|com|net|org)(?![\w@.]))")  # "moi.go. th"
 _WIDE: Final = str.maketrans("＠．", "@.")
-_LONGEST: Final = 1_000  # letters of a cell that are looked at
+_LONGEST: Final = 1_000  # The rest of a longer cell is ignored.
 _BEFORE: Final = ("mailto:", "e-mail:", "email:")
 
 
 def find_addresses(text: str) -> list[str]:
-    """Return the addresses in a text in small letters, each once; none where one is mistyped."""
+    """Return the distinct addresses in a text in lower case, or an empty list if any is mistyped."""
     if "@" not in (text := canonical(text).translate(_WIDE)[:_LONGEST].lower()):
         return []
-    for word in _BEFORE:
-        text = text.replace(word, " ")
+    for prefix in _BEFORE:
+        text = text.replace(prefix, " ")
     if _MISTYPED.search(text := _CUT_OFF.sub(".", text)):
         return []
-    found = _ADDRESS.findall(text) or _ADDRESS.findall(_BROKEN.sub(r"\1", text))
-    return list(dict.fromkeys(address.strip(".'") for address in found))
+    addresses = _ADDRESS.findall(text) or _ADDRESS.findall(_BROKEN.sub(r"\1", text))
+    return list(dict.fromkeys(address.strip(".'") for address in addresses))

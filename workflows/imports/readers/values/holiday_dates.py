@@ -1,4 +1,4 @@
-"""Days off as calendars write them: in one cell a day, several from one to another or each by itself; in a sentence."""
+"""Parses holiday dates: a single day, a range or a list of days, in a cell or within a sentence."""
 
 from __future__ import annotations
 
@@ -48,45 +48,46 @@ _OF_A_PAPER: Final = re.compile(r"(?:\sณ|เมื่อ|ลง)$")  # "ปร
 
 
 def read_days(text: str, *, month_first: bool = False) -> list[Span]:
-    """Return the first and last day of `13-15 เมษายน 2570`; of a list, of each run of days in it. One day is both."""
+    """Return the first and last day of each span of consecutive days in a text like `13-15 เมษายน 2570`."""
     text = canonical(text)
-    if len(text) <= _LONGEST and (listed := _LISTED.match(text)) is not None:
-        return _runs(listed, read_date(text[listed.end() :], month_first=month_first))
-    found = read_days_between(text, month_first=month_first)
-    return [found] if found is not None else []
+    if len(text) <= _LONGEST and (day_list := _LISTED.match(text)) is not None:
+        return _runs(day_list, read_date(text[day_list.end() :], month_first=month_first))
+    span = read_days_between(text, month_first=month_first)
+    return [span] if span is not None else []
 
 
 def split_sentence(text: str) -> tuple[str, str] | None:
-    """Return days and name of a line of an announcement, `๒. วันมาฆบูชา วันอาทิตย์ที่ ๒๑ กุมภาพันธ์ ๒๕๗๐`; None without days.
+    """Split a line of an announcement into its dates and the holiday's name, or return None if undated.
 
-    The name is empty where the day is that of a paper.
+    An example is `๒. วันมาฆบูชา วันอาทิตย์ที่ ๒๑ กุมภาพันธ์ ๒๕๗๐`. The name is empty if the date is that of a document,
+    such as the announcement itself.
     """
     line = _NUMBERED.sub("", tidy(text))
     if len(line) > _LONGEST_SENTENCE:
         return None
-    ends = [found.end() for found in _ENDS.finditer(line)][::-1]
-    for begins in _BEGINS.finditer(line):
+    ends = [match.end() for match in _ENDS.finditer(line)][::-1]
+    for start_match in _BEGINS.finditer(line):
         for end in ends:
-            days = line[begins.start() : end]
+            days = line[start_match.start() : end]
             if _is_whole(days):
-                before, after = (_BETWEEN.sub("", part) for part in (line[: begins.start()], line[end:]))
+                before, after = (_BETWEEN.sub("", part) for part in (line[: start_match.start()], line[end:]))
                 return days, "" if _OF_A_PAPER.search(before) else f"{before} {after}".strip()
     return None
 
 
 def names_no_such_day(text: str) -> bool:
-    """Tell whether a text would name days only if its month were longer: `31 มิถุนายน 2570`."""
+    """Return whether a text names a day that its month does not have, such as `31 มิถุนายน 2570`."""
     earlier = _LATE_DAY.sub("28", canonical(text))
     return not has_days(text) and has_days(earlier)
 
 
 def is_day_only(text: str) -> bool:
-    """Tell whether a text names days without their month: `13`, `13-15`."""
+    """Return whether a text names days without a month, such as `13` or `13-15`."""
     return _DAY_ONLY.fullmatch(text) is not None
 
 
 def names_day(text: str) -> bool:
-    """Tell whether a text contains a date, with or without its year."""
+    """Return whether a text contains a date, with or without its year."""
     return any(map(month_of, _DAY_AND_WORD.findall(text))) or bool(_DAY_AND_NUMBER.fullmatch(text)) or has_days(text)
 
 
@@ -94,7 +95,7 @@ def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
     """Add the year to a date that lacks it. `year_of` gets its first month, and is only called for such a date."""
     if numeric := _DAY_AND_NUMBER.fullmatch(canonical(text)):
         text = f"{numeric[1]} {MONTHS[int(numeric[2]) - 1]}"
-    months = [(month, found.end()) for found in _DAY_AND_WORD.finditer(text) if (month := month_of(found[1]))]
+    months = [(month, match.end()) for match in _DAY_AND_WORD.finditer(text) if (month := month_of(match[1]))]
     if not months or _YEAR_FOLLOWS.match(text, months[-1][1]) or has_days(text):
         return text
     (first, _end), (last, end) = months[0], months[-1]
@@ -103,30 +104,30 @@ def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
 
 
 def has_days(text: str) -> bool:
-    """Tell whether a text contains a complete date."""
+    """Return whether a text contains a complete date."""
     return bool(read_days(text) or read_date(text, month_first=True) or split_sentence(text))
 
 
 def names_another_weekday(text: str, day: dt.date) -> bool:
-    """Tell whether a text begins with a day of the week that is not the one of its first day."""
+    """Return whether a text begins with a weekday that differs from the weekday of `day`."""
     return weekday_in(canonical(text)) not in {None, day.weekday()}
 
 
 def _is_whole(text: str) -> bool:
-    """Tell whether a text is days and nothing else: a number in a name, as of a king, begins none."""
+    """Return whether a text consists only of dates. A number in a name, such as a king's, is not a day."""
     word = _FIRST_WORD.match(text)
     if word is None or not read_days(text):
         return False
     return not any(map(str.isalpha, word[1])) or word[1].startswith(("และ", "ถึง")) or month_of(word[1]) is not None
 
 
-def _runs(listed: re.Match[str], last: dt.date | None) -> list[Span]:
-    """Return days that are told one by one; none where they do not stand in the order of their month."""
-    numbers = [*map(int, re.findall(r"\d+", listed[2])), int(listed[3])]
+def _runs(day_list: re.Match[str], last: dt.date | None) -> list[Span]:
+    """Group individually listed days into spans. Return no spans if the days are not in ascending order."""
+    numbers = [*map(int, re.findall(r"\d+", day_list[2])), int(day_list[3])]
     if last is None or numbers != sorted(set(numbers)) or not numbers[0]:
         return []
-    runs: list[Span] = []
+    spans: list[Span] = []
     for day in (last.replace(day=number) for number in numbers):
-        follows = bool(runs) and (day - runs[-1][1]).days == 1
-        runs.append((runs.pop()[0] if follows else day, day))
-    return runs
+        follows = bool(spans) and (day - spans[-1][1]).days == 1
+        spans.append((spans.pop()[0] if follows else day, day))
+    return spans

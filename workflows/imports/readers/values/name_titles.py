@@ -1,4 +1,4 @@
-"""Titles before Thai names: นาย, ranks, academic and royal ones, short or in full."""
+"""Recognises the full and abbreviated titles before Thai names: นาย, ranks, academic and royal titles."""
 
 from __future__ import annotations
 
@@ -37,39 +37,54 @@ _PLAIN: Final[Mapping[str, tuple[str, ...]]] = {
     "Ms.": (),
     "Miss": (),
 }
-_RANKS: Final = {  # each has three levels
-    "พล": "พล.", "พัน": "พ.", "ร้อย": "ร.", "จ่าสิบ": "จ.ส.", "สิบ": "ส.",
-    "พลตำรวจ": "พล.ต.", "พันตำรวจ": "พ.ต.", "ร้อยตำรวจ": "ร.ต.", "สิบตำรวจ": "ส.ต.",
-    "พลเรือ": "พล.ร.", "นาวา": "น.", "พันจ่า": "พ.จ.", "จ่า": "จ.", "พลอากาศ": "พล.อ.", "พันจ่าอากาศ": "พ.อ.",
-    "นายกอง": "ก.", "นายหมวด": "มว.", "นายหมู่": "ม.",
-}  # fmt: skip
+_RANKS: Final = {  # Each rank has the three levels of `_LEVELS`.
+    "พล": "พล.",
+    "พัน": "พ.",
+    "ร้อย": "ร.",
+    "จ่าสิบ": "จ.ส.",
+    "สิบ": "ส.",
+    "พลตำรวจ": "พล.ต.",
+    "พันตำรวจ": "พ.ต.",
+    "ร้อยตำรวจ": "ร.ต.",
+    "สิบตำรวจ": "ส.ต.",
+    "พลเรือ": "พล.ร.",
+    "นาวา": "น.",
+    "พันจ่า": "พ.จ.",
+    "จ่า": "จ.",
+    "พลอากาศ": "พล.อ.",
+    "พันจ่าอากาศ": "พ.อ.",
+    "นายกอง": "ก.",
+    "นายหมวด": "มว.",
+    "นายหมู่": "ม.",
+}
 _LEVELS: Final = {"เอก": "อ.", "โท": "ท.", "ตรี": "ต."}
 _ALONE: Final = {"ดาบตำรวจ": "ด.ต.", "พลตำรวจจัตวา": "พล.ต.จ.", "พลจัตวา": "พล.จ."}
 ADDRESSED: Final = (
     r"นางสาว|นาง|นาย|น\.ส\.|คุณ|ลุง|ป้า|พี่|น้า|ปู่|ย่า|ยาย|พ่อหลวง|แม่หลวง|พ่อใหญ่|แม่ใหญ่|พ่อ|แม่|"
     r"ผู้ช่วยผู้ใหญ่บ้าน|ผู้ใหญ่บ้าน|ผู้ใหญ่|ผญบ?\.|กำนัน|ครู|อาจารย์|หมอ|หลวงพ่อ|หลวงพี่|หลวงตา|พระครู|พระมหา|พระ"
 )
-"""What people say before a first name, as a pattern; of two that begin alike the longer is first."""
+"""A pattern for the words that precede a first name. A word comes before any shorter prefix of it."""
 _NO_NAME: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"
-"""Signs that begin no name: what stands before them is no title, as in นายิกา and นางสาวิตรี."""
+"""Rejects a title before a character that cannot start a name, as in นายิกา and นางสาวิตรี."""
 
 
 def split_title(text: str) -> tuple[str | None, str]:
-    """Return the title of a person in full, None where none is given, and the name without it.
+    """Return a person's unabbreviated title, or None if there is no title, and the name without it.
 
-    Several are one: `ผศ.ดร.` is `ผู้ช่วยศาสตราจารย์ ดร.`.
+    Several titles are joined, so `ผศ.ดร.` becomes `ผู้ช่วยศาสตราจารย์ ดร.`.
     """
-    found: list[str] = []
+    titles: list[str] = []
     rest = text.strip()
-    while (match := _pattern(is_first=not found).match(rest)) and match.end() < len(rest):
+    while (match := _pattern(is_first=not titles).match(rest)) and match.end() < len(rest):
         form = match["rank"] or match["other"]
-        found.append("".join((match["acting"] or "", _full()[_key(form)], match["woman"] or "")))
+        titles.append("".join((match["acting"] or "", _full()[_key(form)], match["woman"] or "")))
         rest = rest[match.end() :]
-    return " ".join(found) or None, rest
+    return " ".join(titles) or None, rest
 
 
 def full_title(text: str) -> str | None:
-    """Return a title that stands in a cell of its own in full, as typed where it is none that is known."""
+    """Expand a title that has its own cell. An unknown title is returned as typed."""
+    # Append a dummy name, because `split_title` only recognises a title that precedes a name.
     for typed in (text, "".join(text.split())):
         title, rest = split_title(f"{typed.strip()} ก")
         if rest == "ก":
@@ -78,7 +93,7 @@ def full_title(text: str) -> str | None:
 
 
 def is_title(text: str) -> bool:
-    """Tell whether a text is a title and nothing else."""
+    """Return whether a text is only a title."""
     return _key(text) in _full()
 
 
@@ -99,7 +114,7 @@ def _ranks() -> Mapping[str, tuple[str, ...]]:
 
 @cache
 def _pattern(*, is_first: bool) -> re.Pattern[str]:
-    """Return what finds a title at the beginning of a text; after another one only short ones are meant."""
+    """Return the pattern for a title at the start of a text. Further titles must be abbreviations."""
 
     def any_of(titles: Mapping[str, tuple[str, ...]]) -> str:
         forms = {form for full, short in titles.items() for form in (full, *short) if is_first or "." in form}
@@ -110,7 +125,7 @@ def _pattern(*, is_first: bool) -> re.Pattern[str]:
 
 
 def _spelled(form: str) -> str:
-    """Return a form as people type it: with spaces after its stops, or one in place of the last."""
+    """Return a title's pattern, which allows spaces after its full stops or instead of the last one."""
     if not form.endswith("."):
         return re.escape(form)
     return r"\.\s*".join(re.escape(part) for part in form[:-1].split(".")) + r"(?:\.|\s)"

@@ -9,8 +9,19 @@ from typing import Final
 from workflows.core.money import to_baht
 
 _DIGITS: Final = {
-    "ศูนย์": 0, "หนึ่ง": 1, "เอ็ด": 1, "สอง": 2, "ยี่": 2, "สาม": 3, "สี่": 4, "ห้า": 5, "หก": 6, "เจ็ด": 7, "แปด": 8, "เก้า": 9,
-}  # fmt: skip
+    "ศูนย์": 0,
+    "หนึ่ง": 1,
+    "เอ็ด": 1,
+    "สอง": 2,
+    "ยี่": 2,
+    "สาม": 3,
+    "สี่": 4,
+    "ห้า": 5,
+    "หก": 6,
+    "เจ็ด": 7,
+    "แปด": 8,
+    "เก้า": 9,
+}
 _PLACES: Final = {"สิบ": 10, "ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000}
 _MILLION: Final = 1_000_000
 _WORD: Final = "|".join([*_DIGITS, *_PLACES, "ล้าน"])
@@ -21,17 +32,17 @@ SPELLED_AMOUNT: Final = re.compile(rf"(?P<baht>{_NUMBER})บาท(?: ?(?P<satan
 
 def spelled_baht(text: str) -> Decimal | None:
     """Return the first amount that a text spells out, or None if there is none or it is malformed."""
-    found = SPELLED_AMOUNT.search(text)
-    if found is None:
+    match = SPELLED_AMOUNT.search(text)
+    if match is None:
         return None
-    baht, satang = _number(found["baht"]), _number(found["satang"] or "")
+    baht, satang = _number(match["baht"]), _number(match["satang"] or "")
     return None if baht is None or satang is None else baht + to_baht(satang)
 
 
-def _number(words: str) -> int | None:
+def _number(text: str) -> int | None:
     total, place = 0, _MILLION
     digit: int | None = None
-    for word in re.findall(_WORD, words):
+    for word in re.findall(_WORD, text):
         if word in _DIGITS:
             if digit is not None:
                 return None

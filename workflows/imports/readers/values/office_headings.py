@@ -1,4 +1,4 @@
-"""Names of offices where they stand above their people instead of beside them."""
+"""Recognises office names in the titles, sheet names and group headings of a staff list."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _GENERAL_SHEET: Final = re.compile(
 
 
 def is_office(text: str) -> bool:
-    """Tell whether a text begins as names of offices do."""
+    """Return whether a text begins like the name of an office."""
     return _OFFICE.match(canonical(text)) is not None
 
 
@@ -37,8 +37,8 @@ def title_office(title: str) -> str | None:
     name = _CALLED.sub("", text)
     if name != text or is_office(name):
         return None if name.startswith("จังหวัด") else name.strip(" .:…") or None
-    found = _WITHIN_TITLE.search(text)
-    return found[0] if found and not _OTHER_ROLE.search(text, 0, found.start()) else None
+    match = _WITHIN_TITLE.search(text)
+    return match[0] if match and not _OTHER_ROLE.search(text, 0, match.start()) else None
 
 
 def sheet_office(name: str) -> str | None:
@@ -48,7 +48,7 @@ def sheet_office(name: str) -> str | None:
 
 
 def split_office(text: str) -> tuple[str, str]:
-    """Return a position and the office that stands behind it in the same cell, empty where none does."""
+    """Split a cell into a job title and the office that follows it. The office may be empty."""
     first, _, rest = text.strip().partition("\n")
     if rest:
         return tidy(first), tidy(rest)
@@ -58,6 +58,6 @@ def split_office(text: str) -> tuple[str, str]:
 
 
 def heading_office(text: str) -> str | None:
-    """Return the office that stands above its people, without number and count; None of other headings."""
+    """Return the office in a group heading, without numbering or headcount, or None for other headings."""
     name = _COUNTED.sub("", _CALLED.sub("", _NUMBERED.sub("", tidy(text)))).rstrip(" :")
     return None if not name or _OF_STAFF.match(name) else name

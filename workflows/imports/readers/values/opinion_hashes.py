@@ -9,13 +9,19 @@ from engine import fold
 
 
 def compared(text: str) -> str:
-    """Return a text as it is compared: letters, marks and digits alone, or all of one that has none."""
+    """Reduce a text to its letters, marks, digits, and inner dots and slashes.
+
+    A text of which nothing would remain is only folded.
+    """
     folded = fold(text)
     return (
-        "".join(sign for sign in folded if sign in "/." or unicodedata.category(sign)[0] in "LMN").strip("./") or folded
+        "".join(
+            character for character in folded if character in "/." or unicodedata.category(character)[0] in "LMN"
+        ).strip("./")
+        or folded
     )
 
 
 def digest_of(text: str) -> str:
-    """Return what is the same for the same words, however they were typed."""
+    """Return a hash that is equal for the same wording, however it was typed."""
     return hashlib.sha256(compared(text).encode()).hexdigest()[:24]

@@ -22,17 +22,20 @@ _BEGINS: Final = re.compile(r"\D*?(\d{1,2})(\s*[ก-๙a-z][ก-๙a-z. ]*)?", r
 
 
 def is_open(value: Value) -> bool:
-    """Tell whether a cell names no end: it is empty, `-` or `ปัจจุบัน`."""
+    """Return whether a cell names no end date, because it is empty, `-` or `ปัจจุบัน` (present)."""
     return value is None or (isinstance(value, str) and _OPEN.fullmatch(canonical(value)) is not None)
 
 
 def is_dash(value: Value) -> bool:
-    """Tell whether a cell only says that nothing is to be said."""
+    """Return whether a text cell holds only dashes, dots and white space."""
     return isinstance(value, str) and not value.strip("-–—. \n")
 
 
 def read_days(text: str, *, month_first: bool = False) -> tuple[dt.date, dt.date] | None:
-    """Return the first and last day of `13-15 เมษายน 2570`; one day is both, None is none."""
+    """Return the first and last day of a range such as `13-15 เมษายน 2570`, or None.
+
+    A single date is both the first and the last day.
+    """
     if (day := read_date(text, month_first=month_first)) is not None:
         return day, day
     for before, after in _halves(text):
@@ -44,13 +47,13 @@ def read_days(text: str, *, month_first: bool = False) -> tuple[dt.date, dt.date
 
 
 def read_period(value: Value, *, month_first: bool = False) -> tuple[ToldDate, ToldDate | None] | None:
-    """Return the beginning and the end of a period, which may be open or told by months and years alone."""
+    """Return the start and end of a period, which may be open-ended or have only months or years."""
     text = _ONWARDS.sub("", _FROM.sub("", canonical(str(value or ""))))
     if days := read_days(text, month_first=month_first):
         first, last = (ToldDate(day, day) for day in days)
         return first, last if days[0] != days[1] else None
-    if (only := read_cell(value if isinstance(value, dt.date) else text, month_first=month_first)) is not None:
-        return only, None
+    if (single_date := read_cell(value if isinstance(value, dt.date) else text, month_first=month_first)) is not None:
+        return single_date, None
     for before, after in _halves(text):
         begin = read_cell(before, month_first=month_first)
         end = read_cell(after, month_first=month_first)
@@ -60,21 +63,22 @@ def read_period(value: Value, *, month_first: bool = False) -> tuple[ToldDate, T
 
 
 def _halves(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the text before and after each possible range separator."""
     if len(text) <= _LONGEST:
         text = canonical(text)
-        for between in _TO.finditer(text):
-            yield text[: between.start()], text[between.end() :]
+        for separator in _TO.finditer(text):
+            yield text[: separator.start()], text[separator.end() :]
 
 
 def _first(text: str, last: dt.date, *, month_first: bool) -> dt.date | None:
-    """Return the beginning of several days, of which the end alone may say the month and the year."""
+    """Return the start of a range, taking a missing month or year from its last day."""
     if (day := read_date(text, month_first=month_first)) is not None:
         return day
-    found = _BEGINS.fullmatch(text)
-    month = month_of(found[2]) if found and found[2] else last.month
-    if found is None or month is None:
+    match = _BEGINS.fullmatch(text)
+    month = month_of(match[2]) if match and match[2] else last.month
+    if match is None or month is None:
         return None
     try:
-        return dt.date(last.year - (month > last.month), month, int(found[1]))
+        return dt.date(last.year - (month > last.month), month, int(match[1]))
     except ValueError:
         return None

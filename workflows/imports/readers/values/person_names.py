@@ -1,4 +1,4 @@
-"""What stands in a cell with the name of a person: perhaps several people, a position, or that nobody is there."""
+"""Parses a name cell, which may also hold several people, a job title or a vacancy note."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ _NAME: Final = re.compile(r"(\S+\s+(?:ณ\s+)?[^\s(,]+)[\s,]*(?:ตำแหน�
 
 
 def is_vacant(text: str) -> bool:
-    """Tell whether a list says in place of a name that nobody has the position."""
+    """Return whether a name cell says that the position is vacant."""
     return _VACANT.fullmatch(canonical(text)) is not None
 
 
 def people_in(text: str) -> list[str]:
-    """Return the people that a cell names line by line; a name that goes on in the next line is one."""
+    """Split a cell that lists one person per line. A name that wraps onto the next line stays whole."""
     lines = [line for line in text.splitlines() if line.strip()]
     if len(lines) > 1 and len({_THAI.search(line) is None for line in lines}) > 1:
         return lines[:1]  # the same name in two scripts
@@ -32,17 +32,17 @@ def people_in(text: str) -> list[str]:
 
 
 def split_name(text: str) -> tuple[str | None, str]:
-    """Return title and name of a person."""
+    """Return a person's title and name."""
     return split_title(_NUMBERED.sub("", tidy(text)).strip("* "))
 
 
 def split_position(text: str) -> tuple[str, str]:
-    """Return name and position that stand in one cell, in two lines or one after the other."""
+    """Split a cell into a name and a job title, which may be on one line or two."""
     first, _, rest = text.strip().partition("\n")
     if rest and " " in tidy(split_name(first)[1]):
         return first, tidy(rest).removeprefix("ตำแหน่ง").strip()
     title, name = split_name(text)
-    found = _NAME.fullmatch(name)
-    if found is None:
+    match = _NAME.fullmatch(name)
+    if match is None:
         return text, ""
-    return f"{title or ''}{found[1]}", found[2].strip("() ")
+    return f"{title or ''}{match[1]}", match[2].strip("() ")

@@ -1,4 +1,4 @@
-"""Levels of posts, as lists write them behind a title or in a column of their own: ชำนาญการ, อำนวยการสูง."""
+"""Handles civil service levels, such as ชำนาญการ, which follow a job title or have their own column."""
 
 from __future__ import annotations
 
@@ -13,20 +13,26 @@ _SHORT: Final = "ปก|ชก|ชพ|ชช|ทว|ปง|ชง|อว|ทพ|
 _KIND: Final = r"(?:ประเภท\s*)?(?:(?:นัก)?(?:บริหาร|ปกครอง)|(?:ผู้)?อำนวยการ)(?:งาน\S+)?"
 _LEADS: Final = re.compile("(?:รอง)?ผู้ว่า|หัวหน้า|ผู้อำนวยการ|นายอำเภอ|ปลัดจังหวัด")
 _ENDINGS: Final = tuple(
-    re.compile(words)
-    for words in (
+    re.compile(pattern)
+    for pattern in (
         rf"\s*\(?\s*{_KIND}\s*(?:ระดับ)?\s*(?:{_GRADE})\s*\)?$",
         rf"\s*\(?\s*ระดับ\s*(?:{_GRADE}|{_OF_WORK}|\d+)\s*\)?$",
         rf"(?:\s+|\s*\()(?:{_GRADE}|{_OF_WORK}|(?:{_SHORT})\.?)\s*\)?$",
         rf"(?<=จังหวัด)(?:{_GRADE})$|(?<!ผู้)(?<!ศูนย์)(?<!ห้อง)(?<!ชุด)(?:{_OF_WORK})$",
     )
 )
-"""Names of places end in ต้น, กลาง and สูง, too: behind a title without a blank these are levels only after จังหวัด…."""
+"""The patterns of a level at the end of a job title.
+
+Place names also end in ต้น, กลาง and สูง. Attached without a space, these words are levels only after จังหวัด….
+"""
 _OF_PROVINCE: Final = re.compile(rf"(จังหวัด[ก-๙]+?)(?:{_GRADE})$")
 
 
 def with_level(position: str, level: str) -> str:
-    """Return a title with its level: in one word where it names the work, apart where it names a post that leads."""
+    """Append a level to a job title.
+
+    A professional level is attached without a space, unless the post is a leading one.
+    """
     level = tidy(level)
     if not position or not level or position.endswith(level):
         return position or level
@@ -35,7 +41,7 @@ def with_level(position: str, level: str) -> str:
 
 
 def without_level(position: str) -> str:
-    """Return a title without the level behind it, however the two are written together."""
+    """Remove the level from the end of a job title, however the two are joined."""
     for ending in _ENDINGS:
         bare = ending.sub("", position)
         if bare and bare != position:

@@ -22,5 +22,5 @@ _FIRST: Final = re.compile(
 
 def weekday_in(text: str) -> int | None:
     """Return the weekday (Monday is 0) that a text names before its first digit."""
-    found = _FIRST.search(re.split(r"\d", text, maxsplit=1)[0])
-    return found.lastindex - 1 if found and found.lastindex else None
+    match = _FIRST.search(re.split(r"\d", text, maxsplit=1)[0])
+    return match.lastindex - 1 if match and match.lastindex else None

@@ -1,4 +1,4 @@
-"""Years as headings and cells write them: ปี 2571, พ.ศ. ๒๕๗๑, ปี 71, 2569*, FY2027."""
+"""Parses the years in headings and cells, such as ปี 2571, พ.ศ. ๒๕๗๑, ปี 71, 2569* and FY2027."""
 
 from __future__ import annotations
 
@@ -14,40 +14,43 @@ _YEAR: Final = re.compile(
     r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE
 )
 CALLED: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
-"""The words before a year."""
+"""A pattern for the words that precede a year."""
 _WITHIN: Final = re.compile(
     rf"(?:(?<!ข้าวนา)(?:{CALLED}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
     rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{CALLED}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
     re.IGNORECASE,
 )
-_GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # in a column whose numbers have commas
+_GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _LONGEST: Final = 60
 _FIRST, _LAST = 1900, 2199
 
 
 def read_year(value: Value) -> int | None:
-    """Return the year in the common era, a fiscal year by the year it ends in; two digits are of the Buddhist era."""
+    """Return the common era year in a cell.
+
+    A fiscal year is the year in which it ends. A two-digit year is in the Buddhist era.
+    """
     text = "".join(canonical(shown(value)).split())
-    found = _YEAR.fullmatch(text) if len(text) <= _LONGEST else None
-    if found is None:
+    match = _YEAR.fullmatch(text) if len(text) <= _LONGEST else None
+    if match is None:
         return None
-    year = whole_year(int(found["year"]))
+    year = whole_year(int(match["year"]))
     if year >= BUDDHIST_FROM:
         year = to_common_year(year)
     return year if _FIRST <= year <= _LAST else None
 
 
 def read_typed_year(text: str) -> int | None:
-    """Return the year of a field that holds nothing else, so that 68 is one."""
+    """Parse a field that holds only a year, in which a bare 68 is also accepted."""
     return read_year(f"ปี{text}" if _SHORT.fullmatch(canonical(text).strip()) else text)
 
 
 def split_years(text: str) -> tuple[list[int], str]:
-    """Return the years that a heading or title names, all those of `2571 - 2575`, and what else it says."""
+    """Return the years in a heading or title, and the remaining text. Ranges are expanded."""
     years: list[int] = []
 
-    def take(found: re.Match[str]) -> str:
+    def collect_years(found: re.Match[str]) -> str:
         first = read_year(f"ปี{found['called'] or found['bare']}")
         if first is None:
             return found[0]
@@ -57,5 +60,5 @@ def split_years(text: str) -> tuple[list[int], str]:
         return " "
 
     text = _GROUPED.sub("", canonical(narrow(text)))
-    rest = _WITHIN.sub(take, f"ปี{text}" if _SHORT.fullmatch(text) else text)
+    rest = _WITHIN.sub(collect_years, f"ปี{text}" if _SHORT.fullmatch(text) else text)
     return list(dict.fromkeys(years)), " ".join(rest.replace("( )", " ").split())

@@ -1,4 +1,4 @@
-"""The headings of budget files, in Thai and as the public extracts of the budget documents have them."""
+"""The headings of budget files, in Thai and as used in the public extracts of the budget documents."""
 
 from __future__ import annotations
 
@@ -24,7 +24,11 @@ _BESIDE_MONEY: Final = (
 )
 _MONEY_WORDS: Final = rf"(?:{_MONEY}|{_BESIDE_MONEY})*+"
 _WORDS: Final = (
-    *(one for one in COMMON_WORDS if one[0] in (NUMBER, YEAR, REMARK, OF_PROVINCE)),
+    *(
+        field_and_pattern
+        for field_and_pattern in COMMON_WORDS
+        if field_and_pattern[0] in (NUMBER, YEAR, REMARK, OF_PROVINCE)
+    ),
     (YEAR, r"fy|budgetyear"),
     (UNIT, r"(?:ชื่อ)?หน่วย(?:งาน)?(?:ที่)?(?:ขอ|ได้)?รับงบ(?:ประมาณ)?|(?:จังหวัด(?:และ)?)?กลุ่มจังหวัด(?:จังหวัด)?"),
     (UNIT, r"budgetary(?:unit)?|budgetunit"),
@@ -52,20 +56,20 @@ def field_of(heading: str) -> str | None:
 
 
 def is_other_money(heading: str) -> bool:
-    """Tell whether a heading stands above requests, payments or commitments."""
+    """Return whether a heading refers to requests, payments or commitments."""
     return _by_words(plain_heading(heading)) == _OTHER_MONEY
 
 
 def is_money(field: str | None) -> bool:
-    """Tell whether a column holds amounts."""
+    """Return whether a column holds amounts."""
     return field in (MONEY, CATEGORY_MONEY) or (field or "").startswith(OF_YEAR)
 
 
 def is_budget_extract(opened: Opened) -> bool:
-    """Tell whether a file lists lines by budget unit and expense category, which no project list does."""
+    """Return whether a file lists lines by budget unit and expense category, which no project list does."""
     rows = (row for sheet in opened.sheets for row in sheet.rows[:_TOP_ROWS])
     fields = ({field_of(plain_heading(shown(value)[:60])) for value in row.values} for row in rows)
-    return any({UNIT, CATEGORY, TEXT, MONEY} <= one for one in fields)
+    return any({UNIT, CATEGORY, TEXT, MONEY} <= row_fields for row_fields in fields)
 
 
 def _is_enough(fields: Collection[str]) -> bool:
@@ -73,7 +77,7 @@ def _is_enough(fields: Collection[str]) -> bool:
 
 
 def is_line(row: Row) -> bool:
-    """A row with a figure, or with only the name of an expense category, is not part of the header."""
+    """Return whether a row is data, because it has a figure other than a year or only a category name."""
     values = [value for value in row.values if value is not None]
     numbers = (int(number) for value in values if (number := read_number(value)) is not None)
     is_category = len(values) == 1 and category_of(shown(values[0])) is not None

@@ -54,8 +54,8 @@ def units_named(text: str) -> frozenset[str]:
         r"^[\d\s.:-]*(?:จ\.)?|\([^()\d]*\)$|(?:รวม|จำนวน)? ?(?:\d{5}|\d{1,4} ?(?:โครงการ|รายการ))", "", text[:200]
     )
     name, units = folded(text), _units()
-    if found := units.get(name) or units.get(_PROVINCE + name) or units.get(_CLUSTER + name):
-        return found
+    if codes := units.get(name) or units.get(_PROVINCE + name) or units.get(_CLUSTER + name):
+        return codes
     if code := province_code(text.removeprefix(_PROVINCE)):
         return frozenset([code])
     if not name.startswith(_PROVINCE):
@@ -66,7 +66,7 @@ def units_named(text: str) -> frozenset[str]:
         name,
         list(units),
         scorer=fuzz.ratio,
-        processor=lambda one: one[len(_PROVINCE) :],
+        processor=lambda unit_name: unit_name[len(_PROVINCE) :],
         score_cutoff=_LEAST_SIMILARITY,
     )
     return frozenset(code for other, _score, _index in close for code in units[other])
