@@ -148,7 +148,8 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
         if not stored.is_preview:
             return None
         require_ready(stored, request.form.get("revision", type=int) if revision is None else revision)
-        source, interpretation = source_of(stored) if choices_of(stored) else None, interpretation_of(stored)
+        source = source_of(stored) if choices_of(stored) else None
+        interpretation = interpretation_of(stored)
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):
             remember(

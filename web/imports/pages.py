@@ -39,7 +39,8 @@ from workflows.imports.store import (
 def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
     """Render the upload form with the recent imports."""
     with reading() as read:
-        page, by = importer.form(read), _only_by(importer)
+        page = importer.form(read)
+        by = _only_by(importer)
         recent_page = offset_page(
             "page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT
         )

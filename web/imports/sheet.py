@@ -238,15 +238,19 @@ class SheetPreview:
     @property
     def rows(self) -> list[GridRow]:
         """The rows on the page."""
-        window, rows = self.window, []
+        window = self.window
+        rows = []
         continued = set(self.interpretation.continued_rows)
         grid = lay_out(window.sheet, window.rows, window.columns, buddhist=language() == "th")
         for row, cells in zip(window.rows, grid, strict=True):
-            role, style = self.fields.row(window, row.number), ""
+            role = self.fields.row(window, row.number)
+            style = ""
             if row.number in window.header_rows:
-                role, style = replace(role, text=_("Header row")), "is-header"
+                role = replace(role, text=_("Header row"))
+                style = "is-header"
             elif Place(window.sheet.name, row.number) in continued:
-                role, style = replace(role, text=f"↳ {_('Continued')}"), "is-continued"
+                role = replace(role, text=f"↳ {_('Continued')}")
+                style = "is-continued"
             rows.append(GridRow(row.number, role, style, cells))
         return rows
 
@@ -297,7 +301,9 @@ class SheetPreview:
 
     def url_of(self, query: Query, anchor: str = "sheet") -> str:
         """Return the URL of the preview with a query."""
-        return f"{self.url}{'&' if '?' in self.url else '?'}{_encoded(query)}{f'#{anchor}' if anchor else ''}"
+        separator = "&" if "?" in self.url else "?"
+        fragment = f"#{anchor}" if anchor else ""
+        return f"{self.url}{separator}{_encoded(query)}{fragment}"
 
     @property
     def encoded_window(self) -> str:

@@ -95,7 +95,8 @@ class Fields:
 
     def of(self, choice: Choice) -> Field:
         """Return the field of a choice."""
-        key, user_value = choice.key, self.choices.get(choice.key, "")
+        key = choice.key
+        user_value = self.choices.get(choice.key, "")
         entries, errors = (self.submitted.entries, self.submitted.errors) if self.submitted else ({}, {})
         value = choice.value or user_value
         origin = origin_label(
@@ -137,7 +138,8 @@ class Fields:
 
     def settings(self, window: Window, *, can_skip: bool) -> list[Field]:
         """Return the other choices that affect a window."""
-        sheet, basic = window.sheet.name, (Aspect.SHEET, Aspect.RANGE, Aspect.HEADER_ROWS)
+        sheet = window.sheet.name
+        basic = (Aspect.SHEET, Aspect.RANGE, Aspect.HEADER_ROWS)
         visible = {"", *(str(row.number) for row in window.rows)}
         columns = {letters(column) for column in window.columns}
         further = [

@@ -77,7 +77,8 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
             return Submitted(choices=choices, next_url=sheet.url, forget=True)
     entries = {name: form[name] for name in form}
     texts = {name.removeprefix(PREFIX): text.strip() for name, text in entries.items() if name.startswith(PREFIX)}
-    changes, errors = {}, {}
+    changes = {}
+    errors = {}
     if (question_key := entries.get("question")) is not None:
         texts = {question_key: entries.get("other", "").strip() or texts.get(question_key, "")}
         if not texts[question_key]:
@@ -86,7 +87,7 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
         field = _field(sheet, key)
         try:
             if text != field.entry:
-                changes[key] = text and read_entry(sheet, field, text)
+                changes[key] = read_entry(sheet, field, text) if text else ""
         except InvalidEntry as error:
             errors[key] = f"{field.label}: {error}"
     window = dict(parse_qsl(entries.get("window", "")))

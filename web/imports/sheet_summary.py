@@ -17,7 +17,9 @@ class Summary:
     """The first sentence of a preview, and the checks behind it."""
 
     def __init__(self, interpretation: Interpretation, kind: str) -> None:
-        self._kind, self._outcome, checks = kind, interpretation.outcome, interpretation.checks
+        self._kind = kind
+        self._outcome = interpretation.outcome
+        checks = interpretation.checks
         self._is_unit_open = any(question.choice.aspect is Aspect.MONEY_UNIT for question in interpretation.questions)
         count = Decimal(self._outcome.count)
         agreeing = [check for check in checks if check.agrees]  # A gap in the numbers states no count.

@@ -50,7 +50,8 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
         command = undo_command(stored)
         context: dict[str, object]
         try:
-            requires_approval, rows = needs_approval(trial_run, command), command.differences(trial_run)
+            requires_approval = needs_approval(trial_run, command)
+            rows = command.differences(trial_run)
             page = offset_page("page", len(rows))
             context = {"waits": requires_approval, "page": page, "rows": translate_rows(trial_run, page.slice(rows))}
             context["warnings"] = importer.undo_warnings(trial_run, stored)

@@ -89,7 +89,8 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
     with reading() as read:
         stored = importer.find(read, import_id)
         require_preview(stored, request.form.get("revision", type=int))
-        sheet, revision = sheet_of(read, importer, stored) or abort(404), stored.revision
+        sheet = sheet_of(read, importer, stored) or abort(404)
+        revision = stored.revision
         submitted = submit(sheet, request.form)
         parsed = None if submitted.errors else read_again(read, importer, stored, submitted.choices)
     if parsed is None:
@@ -109,7 +110,8 @@ def _restart(importer: TableImporter, import_id: int) -> Response:
     with reading() as read:
         stored = importer.find(read, import_id)
         require_preview(stored, request.form.get("revision", type=int))
-        parsed, revision = read_again(read, importer, stored, None, kind=request.form["kind"]), stored.revision
+        parsed = read_again(read, importer, stored, None, kind=request.form["kind"])
+        revision = stored.revision
     transact(lambda uow: save_reading(uow, importer, import_id, parsed, revision))
     return redirect(importer.url(import_id), code=303)
 

@@ -76,7 +76,8 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
 
 def with_offer_questions(parsed: Parsed) -> Parsed:
     """Ask about each remembered subject or unit that is only offered. It decides which series get the values."""
-    interpretation, offered = parsed.interpretation, parsed.recalled.offered
+    interpretation = parsed.interpretation
+    offered = parsed.recalled.offered
     questions = [question for question in interpretation.questions if question.reason != REMEMBERED]
     for choice in interpretation.choices:
         earlier = offered.get(choice.key, choice.value)

@@ -128,7 +128,8 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
         choices = applied | {key: row.value for key, row in remembered.items()}
         trial = interpret(choices)
         if not _is_worse(trial, current):
-            applied, current = choices, trial
+            applied = choices
+            current = trial
     titled = _title_corrections(rows, current)
     offered = {choice.key: row.value for choice, row in titled if _is_other_subject(choice, row.value)}
     for aspect in _OFFERED:
@@ -227,17 +228,21 @@ def _columns(
     known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
     latest = {heading: value for (_layout, heading), value in reversed(known.items())}
     proposed = {choice.key: choice.value for choice in proposal.choices}
-    choices, is_safe = {}, True
+    choices = {}
+    is_safe = True
     for sheet, layout in layouts.items():
         for column, heading in layout.headings.items():
             key = choice_key(Aspect.COLUMN, column, sheet)
             exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
             value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
             if value is None and not proposal.outcome.count and heading in latest:
-                value, is_safe = latest[heading], False  # An unreadable file may be a variant of a known form.
+                # An unreadable file may be a variant of a known form.
+                value = latest[heading]
+                is_safe = False
             if value is None:
                 continue
-            choices[key], stated = value, proposed.get(key, "")
+            choices[key] = value
+            stated = proposed.get(key, "")
             if value not in (stated, exact) and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
                 is_safe = False
     return choices, is_safe

@@ -52,7 +52,9 @@ class Parsed:
 def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
     """Return a preview that is not stored yet."""
     stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
-    stored.state, stored.revision, stored.sha256 = ImportState.PREVIEW.value, 0, parsed.sha256
+    stored.state = ImportState.PREVIEW.value
+    stored.revision = 0
+    stored.sha256 = parsed.sha256
     _write(stored, parsed, uow.now)
     return stored
 
@@ -139,8 +141,12 @@ def mark_applied(
     """Close an import, in the transaction that writes its rows. `rejected` replaces its content."""
     require_preview(stored)
     require_answered(interpretation_of(stored))
-    stored.state, stored.applied_at, stored.changed_at = ImportState.APPLIED.value, now, now
-    stored.source, stored.interpretation, stored.content = None, None, rejected
+    stored.state = ImportState.APPLIED.value
+    stored.applied_at = now
+    stored.changed_at = now
+    stored.source = None
+    stored.interpretation = None
+    stored.content = rejected
     stored.revision += 1
     stored.item_keys = dump(sorted(set(item_keys)))
     stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
@@ -182,7 +188,11 @@ def _imports(kind: str, scope: str, by: str | None = None) -> Select[StoredImpor
 
 
 def _write(stored: StoredImport, parsed: Parsed, now: dt.datetime) -> None:
-    stored.content, stored.interpretation = parsed.content, dump(parsed.interpretation)
+    stored.content = parsed.content
+    stored.interpretation = dump(parsed.interpretation)
     stored.source = dump(parsed.source) if parsed.source else None
-    stored.choices, stored.options, stored.changed_at = dump(parsed.choices), dump(parsed.options), now
-    stored.table_kind, stored.recalled = parsed.table_kind, dump(parsed.recalled)
+    stored.choices = dump(parsed.choices)
+    stored.options = dump(parsed.options)
+    stored.changed_at = now
+    stored.table_kind = parsed.table_kind
+    stored.recalled = dump(parsed.recalled)

@@ -142,12 +142,14 @@ def require_unused(dependencies: Iterable[Dependency]) -> None:
     if distinct := list(dict.fromkeys(dependencies)):
         description = "; ".join(f"{dependency.name} ({dependency.use})" for dependency in distinct[:_MOST_NAMED])
         error = ImportInUse(f"Expected an import on which no later work depends, but found: {description}.")
-        error.dependencies, error.count = distinct[:_MOST_NAMED], len(distinct)
+        error.dependencies = distinct[:_MOST_NAMED]
+        error.count = len(distinct)
         raise error
 
 
 def mark_undone(uow: UnitOfWork, stored: StoredImport, operator: str = "") -> None:
     """Close an import, forget its choices and record who undid it. `operator` is the system account of a command."""
-    stored.state, stored.changed_at = ImportState.UNDONE.value, uow.now
+    stored.state = ImportState.UNDONE.value
+    stored.changed_at = uow.now
     stored.undo = dump({"by": uow.actor.id, "operator": operator})
     uow.session.execute(delete(RememberedChoice).filter_by(import_id=stored.id))

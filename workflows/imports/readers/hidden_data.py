@@ -20,7 +20,8 @@ def columns_left_out(table: Table, figures: Collection[int] = ()) -> tuple[set[i
     A column of personal numbers is recognised by its heading or its cells. The columns in `figures` hold statistics and
     are never treated as personal, even if they count telephones.
     """
-    sheet, texts = table.sheet, _columns(table, {*figures}.difference(table.sheet.hidden_columns))
+    sheet = table.sheet
+    texts = _columns(table, {*figures}.difference(table.sheet.hidden_columns))
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
     imported = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
     personal_kinds = {

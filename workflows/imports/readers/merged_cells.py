@@ -28,7 +28,8 @@ def down(sheet: Sheet) -> Mapping[tuple[int, int], int]:
 def covered(sheet: Sheet) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the non-empty cells underneath merged cells: those that add nothing to the visible value, and the rest."""
     row_numbers = [row.number for row in sheet.rows]
-    copies, others = list[tuple[int, int]](), list[tuple[int, int]]()
+    copies = list[tuple[int, int]]()
+    others = list[tuple[int, int]]()
     last_merged_rows = [0] * MOST_COLUMNS  # Skipping overlapping areas keeps the work linear.
     for area in sorted(sheet.merged, key=lambda area: area.first_row):
         columns = slice(area.first_column, min(area.last_column + 1, MOST_COLUMNS))
@@ -41,7 +42,8 @@ def covered(sheet: Sheet) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]
                 if (row.number, column) == (area.first_row, area.first_column):
                     visible = value
                 elif value is not None and shown(value).strip():
-                    (copies if value in (visible, 0) else others).append((row.number, column))
+                    cells = copies if value in (visible, 0) else others
+                    cells.append((row.number, column))
     return copies, others
 
 

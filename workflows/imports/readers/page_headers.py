@@ -18,7 +18,8 @@ class RepeatedHeader:
     """Finds the runs of rows in which every cell repeats a heading of its own column."""
 
     def __init__(self, rows: Sequence[Row], header: range) -> None:
-        self._rows, self._header = rows, header
+        self._rows = rows
+        self._header = header
         self._cells = {cell for index in header for cell in heading_cells(rows[index])}
         self._has_numbers = {column for column, key in self._cells if not any(map(str.isalpha, key))}
 
@@ -47,7 +48,8 @@ class RepeatedHeader:
 
     def _run(self, start: int) -> range:
         """Return the indexes of the rows from `start` that repeat the header. The range may be empty."""
-        end, limit = start, min(start + len(self._header), len(self._rows))
+        end = start
+        limit = min(start + len(self._header), len(self._rows))
         while end < limit and self._repeats(self._rows[end]):
             end += 1
         if end == start:

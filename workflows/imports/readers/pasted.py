@@ -161,7 +161,9 @@ def _parts(cell: str) -> list[str]:
     numbering = _NUMBERING.match(cell)
     start = numbering.end() if numbering else 0
     leading_text = _BEFORE_A_NUMBER.match(cell, start)
-    return [cell, *([cell[: leading_text.end()]] if leading_text else [])]
+    if leading_text:
+        return [cell, cell[: leading_text.end()]]
+    return [cell]
 
 
 def counts(cell: str) -> bool:

@@ -48,7 +48,8 @@ def rejoined(
 
 def _goes_on(row: Line, line: Line, width: int, full_row_starts: set[str]) -> list[str]:
     """Return the cells with which a line continues a row's last cell, or none if it starts a new row."""
-    first_cell, cells = line.cells[0], list(line.written)
+    first_cell = line.cells[0]
+    cells = list(line.written)
     if line.is_total or len(cells) >= width:
         return []
     if len(cells) > 1 and counts(first_cell) and counts(row.cells[0]):

@@ -26,7 +26,9 @@ _HEADINGS: Final = (
 def find_number(text: str) -> tuple[Kind, str] | None:
     """Return the kind and text of the first ID or phone number in a text, with Arabic digits."""
     if _LONG_ENOUGH.search(text) is None:
-        return next((item for item in PLACEHOLDERS.items() if item[1] in text), None) if "[" in text else None
+        if "[" not in text:
+            return None
+        return next(((kind, placeholder) for kind, placeholder in PLACEHOLDERS.items() if placeholder in text), None)
     return next(((Kind(kind), piece) for piece, kind in PLAN_TEXT.pieces(canonical(text)) if kind), None)
 
 

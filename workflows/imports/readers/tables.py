@@ -155,14 +155,16 @@ def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
     first = next((index for index, count in enumerate(cell_counts[:-1]) if count >= min_cells), None)
     if first is None:
         return []
-    return [_only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head_at(first))]
+    finder = _Finder(sheet, field_of, is_enough=bool, is_line=bool, labels=())
+    return [_only_table(sheet, finder.head_at(first))]
 
 
 def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> Table:
     """Return the table with the given header rows. Without any, it begins below the titles."""
     header_indexes = [index for index, row in enumerate(sheet.rows) if row.number in header_rows]
     if header_indexes:
-        return _only_table(sheet, _Finder(sheet, field_of, bool, bool, ()).head(header_indexes[0], header_indexes[-1]))
+        finder = _Finder(sheet, field_of, is_enough=bool, is_line=bool, labels=())
+        return _only_table(sheet, finder.head(header_indexes[0], header_indexes[-1]))
     first = next(
         (position for position, row in enumerate(sheet.rows) if row.number >= header_rows.stop and _texts(row)[1:]), 0
     )
@@ -218,7 +220,8 @@ def _printed(titles: Sequence[Row]) -> set[tuple[str, ...]]:
 def _body(rows: Sequence[Row], page_titles: Collection[tuple[str, ...]]) -> tuple[list[Row], list[int]]:
     """Return the rows of a table's body, and the numbers of the rows that each printed page repeats."""
     widths = {len(texts) for texts in page_titles}
-    body, repeated = [], []
+    body = []
+    repeated = []
     group_prefixes: set[str] = set()  # The prefixes of the single-cell rows in the body.
     is_top = True
     for index, row in enumerate(rows):
@@ -267,9 +270,12 @@ class _Finder:
         is_line: IsLine,
         labels: Collection[str],
     ) -> None:
-        self._is_line, self._labels = is_line, labels
-        self._sheet, self._is_enough = sheet, is_enough
-        self._across, self._down = across(sheet), down(sheet)
+        self._is_line = is_line
+        self._labels = labels
+        self._sheet = sheet
+        self._is_enough = is_enough
+        self._across = across(sheet)
+        self._down = down(sheet)
         self._field_of = cache(lambda text: field_of(plain_heading(text)) if text else None)
 
     def heads(self) -> Iterator[_Head]:
@@ -289,10 +295,12 @@ class _Finder:
                 header = _Head(repetition[0], repetition[-1], columns)
             elif header is not None:
                 header = self._with_words_of_figures(header, first_free_row) if self._labels else header
-                repeats, columns = RepeatedHeader(rows, range(header.first, header.last + 1)), header.columns
+                repeats = RepeatedHeader(rows, range(header.first, header.last + 1))
+                columns = header.columns
             if header is not None:
                 yield header
-                index, first_free_row = header.last, header.last + 1
+                index = header.last
+                first_free_row = header.last + 1
             index += 1
 
     def head_at(self, index: int) -> _Head:
@@ -332,7 +340,8 @@ class _Finder:
 
     def _is_filled_in(self, first: int, row: int) -> bool:
         """Return whether a row below a header starts the body, because few of its cells are headings."""
-        above, values = self._sheet.rows[first].values, self._sheet.rows[row].values
+        above = self._sheet.rows[first].values
+        values = self._sheet.rows[row].values
         fields = [self._field_of(tidy(shown(value))) if len(shown(value)) <= _LONGEST else None for value in values]
         filled = sum(
             value is not None and field is None and self._field_of(tidy(shown(above[position]))) is not None
@@ -380,7 +389,8 @@ class _Finder:
             return len(text_columns) > 1 and has_empty_labels and not is_title and not self._is_line(row)
 
         year_columns = {column.at for column in header.columns if (column.field or "").startswith(OF_YEAR)}
-        first, last = header.first, header.last
+        first = header.first
+        last = header.last
         while first > first_free_row and last - first < _HIGHEST and is_header_row(rows[first - 1]):
             first -= 1
         while last + 1 < len(rows) and last - first < _HIGHEST_OF_FIGURES and is_header_row(rows[last + 1]):

@@ -20,7 +20,9 @@ _TEXT_PREFIX: Final = re.compile(r"""="([^"]*)"|'([\d=+@-][^']*)""")
 def without_text_prefix(text: str) -> str:
     """Return 0012 for `="0012"` and `'0012`, which exports write to stop Excel from converting a value."""
     match = _TEXT_PREFIX.fullmatch(text)
-    return (match[1] or match[2] or "") if match else text
+    if not match:
+        return text
+    return match[1] or match[2] or ""
 
 
 def find_delimiter(text: str) -> str:
@@ -33,7 +35,8 @@ class Splitter:
     """Follows RFC 4180, except where the width of the table shows that a quotation mark is part of the text."""
 
     def __init__(self, text: str, delimiter: str) -> None:
-        self._text, self._delimiter = text.replace("\r\n", "\n").replace("\r", "\n"), delimiter
+        self._text = text.replace("\r\n", "\n").replace("\r", "\n")
+        self._delimiter = delimiter
         separator = re.escape(delimiter)
         bare_cell_and_end = rf"|([^{separator}\n]*+))({separator}|\n|\Z)"
         quoted = r'((?>(?:[^"]++|"")*))" *+'
@@ -88,7 +91,8 @@ class Splitter:
             return cells, end
         alternative, alternative_end = self._split(self._with_dittos, self._text, offset)
         if alternative != cells and self._has_dittos(cells, alternative):
-            cells, end = alternative, alternative_end
+            cells = alternative
+            end = alternative_end
         if end > next_line:
             first_row = self._split(self._with_dittos, line)[0]
             return (

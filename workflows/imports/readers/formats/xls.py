@@ -32,7 +32,8 @@ def read_xls(content: bytes) -> Opened:
         FileUnreadable: The workbook is damaged, encrypted or too large.
     """
     book = _parse(content)
-    styles, collector = _Styles(book), Collector()
+    styles = _Styles(book)
+    collector = Collector()
     visible = (sheet for sheet in book["sheets"] if "rows" in sheet)
     return Opened(
         [_sheet(sheet, styles, Formatting(since_1904=book["since_1904"]), collector) for sheet in visible],

@@ -14,7 +14,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
-_BOOLEAN, _ERROR = 4, 5  # xlrd's cell types
+# xlrd's cell types
+_BOOLEAN = 4
+_ERROR = 5
 _WHITE: Final = (255, 255, 255)
 _SUPERSCRIPT: Final = 1
 _BOLD_WEIGHT: Final = 700

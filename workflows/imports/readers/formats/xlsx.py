@@ -55,17 +55,20 @@ class SheetParser:
     """Collects the rows, merged areas, and hidden rows and columns of one sheet."""
 
     def __init__(self, book: Book, collector: Collector) -> None:
-        self._book, self._collector = book, collector
+        self._book = book
+        self._collector = collector
         self._names = LocalNames()
         self._columns: dict[str, int] = {}
         self._rows: list[Row] = []
         self._merged: list[Area] = []
         self._hidden_columns: set[int] = set()
         self._hidden_rows: set[int] = set()
-        self._number, self._column = 0, -1
+        self._number = 0
+        self._column = -1
         self._values: list[Value] = []
         self._is_hidden = False
-        self._type, self._style = "n", "0"
+        self._type = "n"
+        self._style = "0"
         self._content = TextParser()
         self._formatting = Formatting(since_1904=book.since_1904)
         self._conditional: list[Area] = []
@@ -114,16 +117,19 @@ class SheetParser:
         if kind == "c":
             reference = said.get("r")
             self._column = self._column_of(reference.rstrip(_DIGITS)) if reference else self._column + 1
-            self._type, self._style = said.get("t", "n"), said.get("s", "0")
+            self._type = said.get("t", "n")
+            self._style = said.get("s", "0")
             self._is_formula = self._has_value = False
         elif kind in ("v", "t"):
-            self._content.is_open, self._has_value = not self._content.is_phonetic, True
+            self._content.is_open = not self._content.is_phonetic
+            self._has_value = True
         elif kind == "f":
             self._is_formula = True
         elif kind == "row":
             reference = said.get("r")
             self._number = small_number(reference) or self._number + 1
-            self._column, self._values = -1, []
+            self._column = -1
+            self._values = []
             self._is_hidden = _is_hidden(said, "ht")
         elif kind != "is":
             self._start_other(kind, said)
@@ -174,12 +180,14 @@ class SheetParser:
             self._may_be_zeros = False
 
     def _value(self, text: StoredText) -> Value:
-        kind, style = self._type, self._book.styles.get(self._style, DEFAULT_STYLE)
+        kind = self._type
+        style = self._book.styles.get(self._style, DEFAULT_STYLE)
         if isinstance(text, str):
             if kind == "n":
                 return self._counted(text, style)
             if kind == "s":
-                texts, number = self._book.texts, small_number(text)
+                texts = self._book.texts
+                number = small_number(text)
                 text = texts[number] if number is not None and number < len(texts) else ""
             elif kind == "d":
                 self._formatting.font(self._number, self._column, style.font)
@@ -218,14 +226,21 @@ class SheetParser:
 
     def _hide(self, attributes: Attributes) -> None:
         if _is_hidden(attributes, "width"):
-            first, last = small_number(attributes.get("min")), small_number(attributes.get("max"))
+            first = small_number(attributes.get("min"))
+            last = small_number(attributes.get("max"))
             if first and last:
                 self._hidden_columns.update(range(first - 1, min(last, _LAST_COLUMN)))
 
     def _add_area(self, ref: str, areas: list[Area]) -> None:
         match = _AREA.fullmatch(ref)
         if match and len(areas) < _MOST_AREAS:
-            areas.append(Area(int(match[2]), self._column_of(match[1]), int(match[4]), self._column_of(match[3])))
+            area = Area(
+                first_row=int(match[2]),
+                first_column=self._column_of(match[1]),
+                last_row=int(match[4]),
+                last_column=self._column_of(match[3]),
+            )
+            areas.append(area)
 
 
 def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Row]:
@@ -254,20 +269,23 @@ def read_workbook(package: Package) -> Opened:
         raise not_a_list(kind)
     if not main_part.endswith(".xml"):
         raise old_format("spreadsheet")  # .xlsb, which only Excel itself reads well
-    book, workbook_index = Book(), _sheets(package, main_part)
+    book = Book()
+    workbook_index = _sheets(package, main_part)
     related = related_parts(package, main_part)
     for kind, target in related.values():
         if kind == "sharedStrings" and target in package:
             book.texts = read_shared_strings(package, target)
         elif kind == "styles" and target in package:
             book.styles = read_styles(package, target)
-    book.since_1904, book.is_to_compute = workbook_index.since_1904, workbook_index.is_to_compute
+    book.since_1904 = workbook_index.since_1904
+    book.is_to_compute = workbook_index.is_to_compute
     return _opened(package, book, workbook_index, related)
 
 
 def _opened(package: Package, book: Book, workbook_index: _Named, related: dict[str, tuple[str, str]]) -> Opened:
     collector = Collector()
-    sheets, hidden = [], []
+    sheets = []
+    hidden = []
     for name, key, is_visible in workbook_index.sheets:
         kind, target = related.get(key, ("", ""))
         if kind != "worksheet":  # The other kinds of sheet hold charts.
@@ -312,7 +330,8 @@ class _Named:
 
 
 def _sheets(package: Package, main_part: str) -> _Named:
-    names, workbook_index = LocalNames(), _Named()
+    names = LocalNames()
+    workbook_index = _Named()
 
     def start(name: str, said: Attributes) -> None:
         if names[name] == "sheet":
@@ -333,7 +352,8 @@ def related_parts(package: Package, part: str, *, optional: bool = False) -> dic
     The type is the last segment of the relationship's type URI.
     """
     folder, file = posixpath.split(part)
-    names, parts = LocalNames(), dict[str, tuple[str, str]]()
+    names = LocalNames()
+    parts = dict[str, tuple[str, str]]()
 
     def start(name: str, said: Attributes) -> None:
         if names[name] == "Relationship" and said.get("TargetMode") != "External":

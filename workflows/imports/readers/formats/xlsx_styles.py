@@ -47,7 +47,9 @@ class Style:
     """The number format, font and fill of a cell."""
 
     def __init__(self, code: NumberFormat, font: StoredFont, fill: str | None, palette: Mapping[str, str]) -> None:
-        self.code, self._palette, self._stored = code, palette, font
+        self.code = code
+        self._palette = palette
+        self._stored = font
         self._fill = palette.get(fill, fill) if fill else None
         self.font = self._font(font, is_hidden=False)
         self.is_bold = font.is_bold
@@ -95,10 +97,12 @@ class TextParser:
 
     def take(self) -> StoredText:
         """Return the string, and get ready for the next one."""
-        pieces, self.pieces = self.pieces, []
+        pieces = self.pieces
+        self.pieces = []
         if not self._starts:
             return _unescaped("".join(pieces))
-        starts, self._starts = [(0, None), *self._starts], []
+        starts = [(0, None), *self._starts]
+        self._starts = []
         ends = [*(start for start, _font in starts[1:]), len(pieces)]
         return [
             (_unescaped("".join(pieces[start:end])), font)
@@ -109,7 +113,9 @@ class TextParser:
 
 def read_shared_strings(package: Package, part: str) -> list[StoredText]:
     """Return the texts that cells refer to by number."""
-    names, texts, parser = LocalNames(), list[StoredText](), TextParser()
+    names = LocalNames()
+    texts = list[StoredText]()
+    parser = TextParser()
 
     def end(name: str) -> None:
         element = names[name]
@@ -129,7 +135,8 @@ def read_styles(package: Package, part: str) -> dict[str, Style]:
     parser = _StyleParser()
     package.parse(part, parser.start, parser.end)
     palette = _WHITES | {f"indexed {index}": colour for index, colour in enumerate(parser.palette)}
-    fonts, fills = dict(enumerate(parser.fonts)), dict(enumerate(parser.fills))
+    fonts = dict(enumerate(parser.fonts))
+    fills = dict(enumerate(parser.fills))
     return {
         str(index): Style(
             number_format(code, parser.codes.get(code)), fonts.get(font, StoredFont()), fills.get(fill, WHITE), palette
@@ -171,7 +178,8 @@ class _StyleParser:
             self.fills.append(None)
         elif element == "patternFill" and self.fills:
             pattern = attributes.get("patternType", "none")
-            self.fills[-1], self.is_solid = WHITE if pattern == "none" else None, pattern == "solid"
+            self.fills[-1] = WHITE if pattern == "none" else None
+            self.is_solid = pattern == "solid"
         elif element == "fgColor" and self.is_solid:
             self.fills[-1] = _colour(attributes)
 

@@ -95,7 +95,9 @@ class Choice:
 
 def choice_key(aspect: Aspect, subject: str = "", sheet: str | None = None) -> str:
     """Return `aspect[:subject][@sheet]`. A key without a subject or a sheet applies to all of them."""
-    return f"{aspect}{f':{subject}' if subject else ''}{'' if sheet is None else f'@{sheet}'}"
+    subject_suffix = f":{subject}" if subject else ""
+    sheet_suffix = "" if sheet is None else f"@{sheet}"
+    return f"{aspect}{subject_suffix}{sheet_suffix}"
 
 
 def split_key(key: str) -> tuple[Aspect, str, str | None]:

@@ -32,12 +32,14 @@ def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: C
 
     Call this after the row roles are set. Numbered headings and rejected rows are not expected to be records.
     """
-    sheet, start_rows = table.sheet.name, set(starts)
+    sheet = table.sheet.name
+    start_rows = set(starts)
     numbers: list[tuple[int, int]] = []
     numbered_records = 0
     for row in table.rows:
         if column < len(row.values) and (match := _NUMBER.fullmatch(shown(row.values[column]))):
-            numbered_records += row.number in start_rows
+            if row.number in start_rows:
+                numbered_records += 1
             if not match[2]:
                 numbers.append((int(match[1]), row.number))
     gaps = _gaps(numbers)

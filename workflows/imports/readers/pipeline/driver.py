@@ -46,13 +46,15 @@ def refuse_spending_report(opened: Opened) -> None:
 
     An office's workbook that only includes one sheet of the report is accepted.
     """
-    has_provinces, report_sheets = False, 0
+    has_provinces = False
+    report_sheets = 0
     for sheet in opened.sheets:
         cells = ["".join(cell.split()) for row in sheet.rows[:8] for cell in row.values if isinstance(cell, str)]
         text = " ".join(cells)
         lists_provinces = "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(phrase in text for phrase in _MARKS)
         has_provinces |= lists_provinces
-        report_sheets += lists_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text
+        if lists_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text:
+            report_sheets += 1
     if has_provinces and 2 * report_sheets > len(opened.sheets):
         message = "Expected an office's list, but the file is the Comptroller General's spending report."
         raise FileUnreadable(message, reason=Reason.SPENDING_REPORT)
@@ -188,7 +190,8 @@ def interpret(
 
 def question_finding(question: Question) -> Finding:
     """Return the finding of a question. Its `field` is the key that answers it."""
-    choice, source = question.choice, question.choice.source
+    choice = question.choice
+    source = question.choice.source
     place = Place(source.sheet, source.row) if source and source.row else None
     return Finding(code=Code.QUESTION, at=place, sheet=choice.sheet, field=choice.key, kind=question.reason)
 

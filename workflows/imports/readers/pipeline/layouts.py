@@ -199,7 +199,8 @@ def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind
     index = other_header(table, kind.field_of, kind.required)
     if index is None:
         return table
-    sheet, header = table.sheet.name, table.rows[index].number
+    sheet = table.sheet.name
+    header = table.rows[index].number
     if interpreter.chosen_role(Place(sheet, header)):
         return table
     proposal = Choice(
@@ -238,7 +239,8 @@ def _column_choice(table: Table, position: int, value: str, fields: Sequence[str
 def _record(tables: Sequence[Table], interpreter: Interpreter, kind: TableKind) -> None:
     layouts = []
     for table in tables:
-        name, positions = table.sheet.name, table.positions()
+        name = table.sheet.name
+        positions = table.positions()
         numbers = [*table.header_rows, *(row.number for row in table.rows)]
         if not numbers or not positions:
             continue
@@ -253,7 +255,8 @@ def _record(tables: Sequence[Table], interpreter: Interpreter, kind: TableKind) 
     if not layouts:
         return
     interpreter.tables += layouts
-    first, areas = layouts[0], [layout.range for layout in layouts]
+    first = layouts[0]
+    areas = [layout.range for layout in layouts]
     start = CellRef(first.sheet, first.range.first_row, min(area.first_column for area in areas))
     end = f"{letters(max(area.last_column for area in areas))}{max(area.last_row for area in areas)}"
     header = "-".join(map(str, dict.fromkeys([*first.header_rows[:1], *first.header_rows[-1:]]))) or NONE
@@ -285,7 +288,8 @@ def other_header(table: Table, field_of: FieldOf, required: str) -> int | None:
     """
     fields = {column.at: column.field for column in table.columns}
     for index in range(1, len(table.rows) - 1):
-        above, row = table.rows[index - 1], table.rows[index]
+        above = table.rows[index - 1]
+        row = table.rows[index]
         if not _follows_break(above, row):
             continue
         texts = {position: text for position, value in enumerate(row.values) if (text := shown(value).strip())}

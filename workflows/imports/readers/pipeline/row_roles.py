@@ -34,7 +34,9 @@ class RowTally:
     def __init__(self, sheet: Sheet, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
         self._sheet = sheet
-        self._lines, self._distinct, self._rejected = Counter[int](), Counter[int](), Counter[int]()
+        self._lines = Counter[int]()
+        self._distinct = Counter[int]()
+        self._rejected = Counter[int]()
         self._decided: set[int] = set()
         self._boundaries: dict[int, RowRole] = {}
 
@@ -78,7 +80,9 @@ class RowTally:
         rows = [row for row in self._sheet.rows if row.number in self._boundaries]
         figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
         stated = {
-            row.number: found for row in rows if (found := self._stated(row, nouns, total_nouns or nouns, figures))
+            row.number: count_and_column
+            for row in rows
+            if (count_and_column := self._stated(row, nouns, total_nouns or nouns, figures))
         }
         if stated and self._lines:
             self._check_counts(stated)
@@ -89,7 +93,8 @@ class RowTally:
 
     def _measures(self) -> tuple[Counter[int], ...]:
         """Return the counts by row: lines, distinct records, and both again with the rejected rows."""
-        roles, name = self.interpreter.roles, self._sheet.name
+        roles = self.interpreter.roles
+        name = self._sheet.name
         rejected = self._rejected | Counter(
             place.row for place, role in roles.items() if role is RowRole.REJECTED and place.sheet == name
         )
@@ -148,11 +153,13 @@ class RowTally:
             dict(zip(numbers, accumulate(counter[number] for number in numbers), strict=True)) for counter in counters
         ]
         edges_by_sum = [{running_sum[edge]: edge for edge in edges} for running_sum in running_sums]
-        lines, total_lines = running_sums[0], self._lines.total()
+        lines = running_sums[0]
+        total_lines = self._lines.total()
         for index, number in enumerate(edges[1:-1], 1):
             if number not in stated:
                 continue
-            (count, column), step = stated[number], 1 if self._boundaries[number] is RowRole.HEADING else -1
+            count, column = stated[number]
+            step = 1 if self._boundaries[number] is RowRole.HEADING else -1
             ends = (
                 edge_by_sum.get(running_sum[number] + step * count)
                 for running_sum, edge_by_sum in zip(running_sums, edges_by_sum, strict=True)

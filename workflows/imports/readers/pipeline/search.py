@@ -34,7 +34,10 @@ class Search:
     def __init__(
         self, first: Interpretation, given: Choices, attempt: Callable[[Choices], Interpretation], passes: int
     ) -> None:
-        self._best, self._given, self._attempt, self._passes = first, given, attempt, passes
+        self._best = first
+        self._given = given
+        self._attempt = attempt
+        self._passes = passes
         self._asked: dict[str, Question] = {}
         self._evidence: dict[str, CellRef] = {}
         self._explained: set[tuple[CheckKind, CellRef]] = set()
@@ -106,7 +109,8 @@ class Search:
         failed = [check for check in _failures(self._best, choice.sheet) if _identity(check) not in self._explained]
         if not failed:
             return
-        trials, failed_ids = self._trials(choice), set(map(_identity, failed))
+        trials = self._trials(choice)
+        failed_ids = set(map(_identity, failed))
         fitting = [
             name
             for name, trial in trials.items()
@@ -114,9 +118,8 @@ class Search:
         ]
         if not fitting:
             return
-        is_circular = all(
-            one.kind is CheckKind.RUNNING_NUMBERS for one in failed
-        )  # The rule `number` always fits them.
+        # Running numbers prove nothing here, because the record start rule `number` always fits them.
+        is_circular = all(check.kind is CheckKind.RUNNING_NUMBERS for check in failed)
         is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.FILE
         if (
             choice.aspect in _CHECKABLE
@@ -134,7 +137,8 @@ class Search:
             )
 
     def _settle(self, choice: Choice, option: str, proof: Check) -> None:
-        self.settled[choice.key], self._evidence[choice.key] = option, proof.source
+        self.settled[choice.key] = option
+        self._evidence[choice.key] = proof.source
         self._best = self._attempt(self.settled)
 
     def _mismatches(self) -> Iterator[Question]:

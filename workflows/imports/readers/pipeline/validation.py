@@ -95,7 +95,9 @@ def parse_range(text: str) -> Area | None:
     match = re.fullmatch(r"([A-Z]+)([0-9]{1,7}):([A-Z]+)([0-9]{1,7})", text)
     if not match or match[1] not in COLUMNS or match[3] not in COLUMNS:
         return None
-    area = Area(int(match[2]), COLUMNS[match[1]], int(match[4]), COLUMNS[match[3]])
+    area = Area(
+        first_row=int(match[2]), first_column=COLUMNS[match[1]], last_row=int(match[4]), last_column=COLUMNS[match[3]]
+    )
     return area if 0 < area.first_row <= area.last_row and area.first_column <= area.last_column else None
 
 

@@ -60,16 +60,16 @@ def _resumes(node: Node) -> bool:
 
 def _follows(number: str, earlier: str) -> bool:
     """Return whether a running number directly follows another."""
-    (prefix, _dot, last), (earlier_prefix, _dot, earlier_last) = (
-        text.strip("().").rpartition(".") for text in (number, earlier)
-    )
+    prefix, _dot, last = number.strip("().").rpartition(".")
+    earlier_prefix, _dot, earlier_last = earlier.strip("().").rpartition(".")
     are_counts = last.isdecimal() and earlier_last.isdecimal()
     return prefix == earlier_prefix and are_counts and int(last) == int(earlier_last) + 1
 
 
 def numbering_continues(node: Node) -> bool:
     """Return whether the row and its nearest part are neighbours in one sequence of running numbers."""
-    row_number, part_number = node.head.number, node.parts[0].head.number
+    row_number = node.head.number
+    part_number = node.parts[0].head.number
     return _follows(row_number, part_number) if node.is_below else _follows(part_number, row_number)
 
 
@@ -103,7 +103,8 @@ def lacks_details(node: Node) -> bool:
 
 def stands_out(node: Node) -> bool:
     """Return whether the row looks different from all of its parts, without looking subordinate to them."""
-    row, parts = node.head, [part.head for part in node.parts]
+    row = node.head
+    parts = [part.head for part in node.parts]
     if is_emphasised(node):
         return True
     if numbering_continues(node) or any(row.is_bold < part.is_bold or row.indent > part.indent for part in parts):
@@ -124,9 +125,9 @@ def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashabl
         style = node.head.look
         sums[style] += 1
         if len(node.parts) > 1 or is_emphasised(node):
-            proofs[style] += 1 + node.is_closed
-        else:  # Neighbours often have the same amount, so one such pair proves nothing.
-            proofs[style] += is_bare(node)
+            proofs[style] += 2 if node.is_closed else 1
+        elif is_bare(node):  # Neighbours often have the same amount, so one such pair proves nothing.
+            proofs[style] += 1
     return {style for style in sums if proofs[style] > 1 and 2 * sums[style] >= counts[style]}
 
 
@@ -164,7 +165,8 @@ def _chance_of_pair(node: Node) -> float:
 
     For a precise amount, this is likely only if both rows are the same work at a standard price.
     """
-    row, part = node.head, node.parts[0].head
+    row = node.head
+    part = node.parts[0].head
     if are_variants(row.name, part.name) or rank_of(row.name) > rank_of(part.name):
         return 1
     shared = [total for total, (other,) in _other_columns(node) if 0 < total == other]

@@ -65,7 +65,8 @@ class _Finder:
     def __init__(
         self, rows: Sequence[AmountRow | Divider], interpreter: Interpreter, sheet: str | None, scale: int
     ) -> None:
-        self._interpreter, self._sheet = interpreter, sheet
+        self._interpreter = interpreter
+        self._sheet = sheet
         self._items: list[Node] = []
         # The amounts stated directly above each section.
         self._stated: defaultdict[int, set[int]] = defaultdict(set)
@@ -336,9 +337,11 @@ class _Finder:
 
     def _is_regular(self, reading: Sequence[Node], roots: Sequence[Node]) -> bool:
         """Return whether groups, some of which have a single row, make up nearly the whole list."""
-        is_single = Counter(len(node.parts) == 1 for node in _new(reading, roots))
+        subtotals = _new(reading, roots)
+        single_part_count = sum(len(node.parts) == 1 for node in subtotals)
+        multi_part_count = len(subtotals) - single_part_count
         covered = sum(node.size for node in reading if node.parts)
-        return is_single[True] <= 2 * is_single[False] and covered >= _NEARLY_ALL * len(self._items)
+        return single_part_count <= 2 * multi_part_count and covered >= _NEARLY_ALL * len(self._items)
 
     def _is_pattern(self, matches: Sequence[Node]) -> bool:
         """Return whether the matches cover more of the list than accidental matches would."""

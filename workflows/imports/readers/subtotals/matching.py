@@ -52,7 +52,8 @@ class _Stack:
     """Collapses rows into subtotals. The input must be ordered so that parts precede their subtotal."""
 
     def __init__(self, given: Sequence[Node], step: int) -> None:
-        self._given, self._step = given, step
+        self._given = given
+        self._step = step
         self._given_sums = [0, *accumulate(node.head.amount for node in given)]
         self.nodes: list[Node] = []
         self._sums = [0]
@@ -135,4 +136,5 @@ def _subtotal(node: Node, nodes: Sequence[Node], first: int, end: int) -> Node:
     parts = nodes[first:end][::-1]
     if beyond is None or beyond.section != last.far_section:
         return Node(node.head, node.section, parts, is_closed=True)
-    return Node(node.head, node.section, parts, beyond.head.look != last.head.look, next_number=beyond.head.number)
+    is_closed = beyond.head.look != last.head.look
+    return Node(node.head, node.section, parts, is_closed=is_closed, next_number=beyond.head.number)

@@ -51,7 +51,8 @@ def rank_of(name: str) -> Rank:
 
 def are_variants(name: str, other: str) -> bool:
     """Return whether two names begin alike and then differ, as for the same work in two villages."""
-    (_kind, first), (_other_kind, second) = _split(name), _split(other)
+    _kind, first = _split(name)
+    _other_kind, second = _split(other)
     shared = sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(first, second, strict=False)))
     return _SHARED_START <= shared < min(len(first), len(second))
 

@@ -60,10 +60,12 @@ class LostZeros:
         match = _DECIMAL.fullmatch(code)
         if not match:
             return code
-        by_name, number = self._read.setdefault(code, {}), match[2]
+        by_name = self._read.setdefault(code, {})
+        number = match[2]
         if name not in by_name:
             following = str(self._last.get(match[1], 0) + 1)
             if by_name and following.rstrip("0") == number:
                 number = following
-            by_name[name], self._last[match[1]] = f"{match[1]}.{number}", int(number)
+            by_name[name] = f"{match[1]}.{number}"
+            self._last[match[1]] = int(number)
         return by_name[name]

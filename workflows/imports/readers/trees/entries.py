@@ -47,7 +47,8 @@ class Report:
 
     def ask_row(self, place: Place, reason: str, text: str) -> None:
         """Ask whether a row can be left out."""
-        role, source = RowRole.REJECTED.value, CellRef(place.sheet, place.row)
+        role = RowRole.REJECTED.value
+        source = CellRef(place.sheet, place.row)
         choice = Choice(
             aspect=Aspect.ROW, subject=str(place.row), sheet=place.sheet, value=role, source=source, options=(role,)
         )

@@ -14,9 +14,16 @@ from workflows.imports.readers.sheets import Row, Sheet, shown
 from workflows.imports.readers.tables import Column, Table, find_tables, plain_heading
 from workflows.imports.readers.trees.codes import LEVELS, split_code
 
-CODE, PARENT, NAME, LEVEL, KPI, SELECTABLE = "tree_code", "parent", "name", "tree_level", "kpi", "selectable"
+CODE = "tree_code"
+PARENT = "parent"
+NAME = "name"
+LEVEL = "tree_level"
+KPI = "kpi"
+SELECTABLE = "selectable"
 DEPTH: Final = "depth"
-_NUMBER, _DETAIL = "number", "detail"  # These columns are used if a table has no code or name column.
+# These columns are used if a table has no code or name column.
+_NUMBER = "number"
+_DETAIL = "detail"
 _LEVEL: Final = rf"(?:(?:{LEVELS})(?:{LEVELS}|ย่อย|หลัก|การพัฒนา|ระดับ|ของ|ภาค|ฯ|s){{0,4}}|(?:ระดับ(?:ที่)?|level)\d)"
 _HEADINGS: Final = {
     PARENT: r"(?:รหัส)?(?:รายการ|หัวข้อ|เป้าหมาย)?(?:แม่|ระดับบน|ระดับเหนือ|ต้นสังกัด|(?:อยู่)?ภายใต้(?:รหัส)?)|parent(?:id|code)?",
@@ -77,7 +84,8 @@ def _refined(table: Table) -> Table:
     fields = {column.at: column.field for column in table.columns if not column.is_hidden}
     for position, field in fields.items():
         if field == LEVEL and fields.get(position + 1) in (NAME, _DETAIL) and has_codes(table, position, named=False):
-            fields[position], fields[position + 1] = CODE, NAME
+            fields[position] = CODE
+            fields[position + 1] = NAME
     names = [position for position, field in fields.items() if field in (NAME, LEVEL)] or table.of_field(_DETAIL)[:1]
     if PARENT in fields.values():
         names = (table.of_field(NAME) or names)[:1]
@@ -101,7 +109,8 @@ def _outline(sheet: Sheet) -> list[Table]:
     }
     if 2 * len(coded_rows) <= len(cells):
         return []
-    positions, first_row = sorted({position for texts in coded_rows.values() for position in texts}), min(coded_rows)
+    positions = sorted({position for texts in coded_rows.values() for position in texts})
+    first_row = min(coded_rows)
     columns = [Column(position, "", LEVEL if len(positions) > 1 else NAME) for position in positions]
     return [Table(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first_row])]
 

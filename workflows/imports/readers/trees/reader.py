@@ -34,16 +34,19 @@ def read_tree(content: bytes | Opened, choices: Choices | None = None) -> Readin
 
 
 def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
-    report, entries = Report(interpreter), []
+    report = Report(interpreter)
+    entries = []
     for sheet in opened.sheets:
-        tally, tables = RowTally(sheet, interpreter), sheet_tables(sheet, interpreter, TREES)
+        tally = RowTally(sheet, interpreter)
+        tables = sheet_tables(sheet, interpreter, TREES)
         for table in tables:
             entries += TreeRows(table, tally, report).entries()
             report.findings += row_findings(table)
             for column in table.columns:
                 if not (column.field or column.is_chosen):
-                    code, at = Code.HIDDEN if column.is_hidden else Code.COLUMN_UNUSED, letters(column.at)
-                    report.findings.append(Finding(code=code, sheet=sheet.name, column=at, text=column.heading))
+                    code = Code.HIDDEN if column.is_hidden else Code.COLUMN_UNUSED
+                    finding = Finding(code=code, sheet=sheet.name, column=letters(column.at), text=column.heading)
+                    report.findings.append(finding)
         tally.check(tables, "รายการ|รหัส|items|codes")
     if not entries:
         raise no_table("references", [])
@@ -54,7 +57,8 @@ def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
     """Link each goal to its parent, and return the goals in depth-first order."""
     _complete_codes(entries, report)
     by_code = _unique(entries, report)
-    by_name, by_number = defaultdict(list), dict[str, Entry]()
+    by_name = defaultdict(list)
+    by_number = dict[str, Entry]()
     for entry in by_code.values():
         by_name[canonical(entry.name)].append(entry)
     by_truncated_code = {entry.code.rstrip("0"): entry for entry in entries if entry.is_restored}
@@ -68,12 +72,14 @@ def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
             entry.parent = _implied_parent(entry, by_code, by_number, report)
         by_number[number_of(entry.code)] = entry
         children[entry.parent].append(entry)
-    ordered, stack = [], children.pop(None, [])[::-1]
+    ordered = []
+    stack = children.pop(None, [])[::-1]
     while stack:
         ordered.append(stack.pop())
         stack += children.pop(ordered[-1], [])[::-1]
     # Goals that the walk did not reach are in or below a cycle. Follow their parents to find it.
-    unreached, seen = next(iter(children), None), set()
+    unreached = next(iter(children), None)
+    seen = set()
     while unreached and unreached not in seen:
         seen.add(unreached)
         unreached = unreached.parent
@@ -90,7 +96,8 @@ def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
         for entry in entries
         if entry.parent and entry.code and uses[entry.at.sheet, entry.code] > 1 and _is_local(entry, entry.parent)
     }
-    positions, numbered = Counter[Entry | None](), []
+    positions = Counter[Entry | None]()
+    numbered = []
     for entry in entries:
         parent = entry.parent
         positions[parent] += 1
@@ -140,7 +147,8 @@ def _stated_parent(
     report: Report,
 ) -> Entry | None:
     """Return the goal that the parent column names by code or name. Ask if it is ambiguous or unknown."""
-    stated, cell = entry.parent_code, entry.parent_cell or entry.cell
+    stated = entry.parent_code
+    cell = entry.parent_cell or entry.cell
     if (longer := by_code.get(f"{stated}0")) and "." in stated and entry.code.startswith(f"{longer.code}."):
         return longer
     if stated in by_truncated_code and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
@@ -156,7 +164,8 @@ def _implied_parent(
     entry: Entry, by_code: Mapping[str, Entry], by_number: Mapping[str, Entry], report: Report
 ) -> Entry | None:
     """Return the parent that a code implies: 1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
-    code, above = entry.code, by_code[entry.above.code] if entry.above else None
+    code = entry.code
+    above = by_code[entry.above.code] if entry.above else None
     if code.isdecimal():
         is_running_number = "99" in by_code and "100" in by_code
         return above if is_running_number else by_code.get(code[:-2], above)

@@ -45,7 +45,9 @@ class CellLines:
     """Remembers the lines of cells by their text, so that merged cells and ditto marks are split alike."""
 
     def __init__(self, table: Table, names: Sequence[int], codes: Mapping[int, int]) -> None:
-        self._names, self._codes, self._kpis = names, codes, table.of_field(KPI)
+        self._names = names
+        self._codes = codes
+        self._kpis = table.of_field(KPI)
         self._lines = {
             cell_text(row, position): [text for line in value.splitlines() if (text := cell_text(Row(0, [line]), 0))]
             for row in table.rows
@@ -77,7 +79,8 @@ class CellLines:
                 for index, child_pairs in enumerate(children)
                 for pair in child_pairs or [(numbers[index], rows[index])]
             ]
-            numbers, rows = [number for number, _row in pairs], [row for _code, row in pairs]
+            numbers = [number for number, _row in pairs]
+            rows = [row for _code, row in pairs]
         for position in self._kpis:
             if len(lines := self._lines.get(cells.get(position, ""), [])) == len(rows):
                 rows = [row | {position: line} for row, line in zip(rows, lines, strict=True)]
@@ -85,7 +88,8 @@ class CellLines:
 
     def _goals(self, cells: dict[int, str], position: int) -> list[dict[int, str]]:
         """Return the cells of each goal of one level, with the code first."""
-        lines, code_column = self._lines.get(cells.get(position, ""), []), self._codes.get(position, -1)
+        lines = self._lines.get(cells.get(position, ""), [])
+        code_column = self._codes.get(position, -1)
         if code_column not in cells:
             return [{position: text} for text in _items(lines or [cells[position]])] if position in cells else []
         codes = _items(self._lines.get(cells[code_column], []))
@@ -124,9 +128,13 @@ class TreeRows:
     """The goals of one table, in the order of its rows."""
 
     def __init__(self, table: Table, tally: RowTally, report: Report) -> None:
-        self._table, self._tally, self._report, self._sheet = table, tally, report, table.sheet.name
+        self._table = table
+        self._tally = tally
+        self._report = report
+        self._sheet = table.sheet.name
         self._names = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
-        self._merged, self._dittos = filled_down(table.sheet), Dittos()
+        self._merged = filled_down(table.sheet)
+        self._dittos = Dittos()
         self._zeros = defaultdict[int, LostZeros](LostZeros)
         self._coded = {position for position in self._names if has_codes(table, position, named=True)}
         if len(self._coded) == len(self._names) and not table.of_field(CODE):
@@ -142,7 +150,8 @@ class TreeRows:
         if not self._names:
             return []
         columns = [column.at for column in self._table.columns if column.field and not column.is_hidden]
-        rows, is_signed = [], False
+        rows = []
+        is_signed = False
         for row in self._table.rows:
             texts = list(row_texts(row).values())
             is_signed = bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=is_signed)
@@ -165,7 +174,8 @@ class TreeRows:
     def _text(self, row: Row, position: int) -> str:
         """Return a cell's text after resolving merged cells, the user's correction and ditto marks."""
         text = cell_text(row, position) or cell_text(Row(row.number, [self._merged.get((row.number, position))]), 0)
-        cell, interpreter = CellRef(self._sheet, row.number, position), self._report.interpreter
+        cell = CellRef(self._sheet, row.number, position)
+        interpreter = self._report.interpreter
         typed = chosen(interpreter.given, Aspect.CELL, cell.address, self._sheet) if interpreter.given else None
         if typed not in (None, "keep"):
             self._report.corrected.add(cell)
@@ -180,7 +190,8 @@ class TreeRows:
 
     def _code_columns(self, rows: list[dict[int, str]]) -> tuple[dict[int, int], int | None]:
         """Return the code column of each name column, or the one column that has the code of each row's last goal."""
-        codes, names = self._table.of_field(CODE), self._names
+        codes = self._table.of_field(CODE)
+        names = self._names
         if len(codes) == len(names):
             return dict(zip(names, codes, strict=True)), None
         if len(codes) == 1 and codes[0] < names[0]:
@@ -203,8 +214,9 @@ class TreeRows:
         deepest = next(reversed(self._path.values()))  # A blank cell continues the goal above.
         deepest.kpis += kpis
         entry = self._path[levels[-1]] if levels else deepest
-        for position in self._table.of_field(DEPTH)[:1] if levels and len(self._names) == 1 else ():
-            self._indent(entry, CellRef(self._sheet, row.number, position), plain_code(cells.get(position, "")))
+        if levels and len(self._names) == 1:
+            for position in self._table.of_field(DEPTH)[:1]:
+                self._indent(entry, CellRef(self._sheet, row.number, position), plain_code(cells.get(position, "")))
         for position in self._table.of_field(SELECTABLE):
             answer = plain_code(cells.get(position, "")).lower()
             entry.selectable &= answer not in _NO
@@ -217,22 +229,28 @@ class TreeRows:
             self._report.ask_cell(cell, "tree_depth", depth)
             return
         ancestors = {level: ancestor for level, ancestor in self._by_depth.items() if level < int(depth)}
-        entry.above, self._by_depth = ancestors.get(max(ancestors, default=-1)), ancestors | {int(depth): entry}
+        entry.above = ancestors.get(max(ancestors, default=-1))
+        self._by_depth = ancestors | {int(depth): entry}
 
     def _enter(self, place: Place, cells: dict[int, str], position: int, code_column: int | None) -> bool:
         """Make a cell the current goal of its level. Return false if it lacks its code or name."""
         code, name = split_code(cells.get(position, ""))
-        column, current = position, self._path.get(position)
+        column = position
+        current = self._path.get(position)
         if code_column is not None and code_column in cells:
-            column, stated = code_column, plain_code(cells[code_column])
+            column = code_column
+            stated = plain_code(cells[code_column])
             if position not in cells and current and current.code == stated:
                 return True
             if position not in cells:
                 code, name = split_code(cells[code_column])  # a heading that is merged across both columns
             elif code != stated or not name:
-                code, name = stated, cells[position]
+                code = stated
+                name = cells[position]
         elif position not in self._coded and not _PUNCTUATED.match(cells[position]) and code.isdecimal():
-            code, name = "", cells[position]  # a name that begins with a figure
+            # a name that begins with a figure
+            code = ""
+            name = cells[position]
         elif not name:
             name = cells[position]
         if current and not code and name == current.name:

@@ -16,7 +16,6 @@ from workflows.imports.readers.sheets import Value, shown
 from workflows.imports.readers.values.number_words import SPELLED_AMOUNT, spelled_baht
 from workflows.imports.readers.values.scales import in_unit
 
-"""In one baht."""
 SMALL: Final = 1_000 * SATANG_PER_BAHT
 """A smaller amount is implausible for a project, and probably means millions."""
 
@@ -92,7 +91,8 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
 
 def typed_money(text: str) -> int | None:
     """Return the satang typed into a form field, or None for a percentage or a number with a fraction of a satang."""
-    satang, number = read_money(text), read_number(text)
+    satang = read_money(text)
+    number = read_number(text)
     return None if "%" in text or (number is not None and number * SATANG_PER_BAHT != satang) else satang
 
 
@@ -121,7 +121,10 @@ def _satang(value: Value, scale: int) -> Decimal | None:
     unit = _SCALE.fullmatch(text[match.end() :].strip()) if match else None
     if number is None or unit is None:
         return None
-    scale = _times(unit["times"]) if unit["times"] else 1 if unit[0].strip(".-") else scale
+    if unit["times"]:
+        scale = _times(unit["times"])
+    elif unit[0].strip(".-"):  # The cell itself says baht, which overrides the column's unit.
+        scale = 1
     return number * scale * SATANG_PER_BAHT
 
 

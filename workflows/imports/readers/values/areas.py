@@ -18,7 +18,9 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.findings import Code
 from workflows.imports.readers.tables import plain_heading
 
-PROVINCE, DISTRICT, TAMBON = 2, 4, 6
+PROVINCE = 2
+DISTRICT = 4
+TAMBON = 6
 """The levels of areas. Each value is the number of digits in a code of that level."""
 CALLED: Final = re.compile(
     r"(ตำบล(?! ?(?:อำเภอ|อ\.))|(?<![ก-ฮ]\.)(?<![ก-๙])ต\.)"
@@ -142,10 +144,12 @@ class Areas:
         within = self._provinces
         for level in reversed(_LEVELS):
             level_codes: list[str] = []
-            for words in (words for of, words in segments if of == level <= smallest and words[:1].isalpha()):
-                found, doubt = _listed(words, _names(level, within))
-                level_codes += found
-                doubts += [doubt] if doubt else []
+            for segment_level, segment in segments:
+                if segment_level == level <= smallest and segment[:1].isalpha():
+                    segment_codes, doubt = _listed(segment, _names(level, within))
+                    level_codes += segment_codes
+                    if doubt:
+                        doubts.append(doubt)
             codes += level_codes
             within = tuple(level_codes) or within
         if not codes and may_be_bare:
@@ -163,7 +167,8 @@ class Areas:
         if CALLED.match(text) and (len(CALLED.findall(text)) > 1 or within is None or not text.startswith("ต")):
             return self.in_text(text)
         if prefix := CALLED.match(text):
-            text, levels = text[prefix.end() :], (TAMBON,)
+            text = text[prefix.end() :]
+            levels = (TAMBON,)
         plain = _ENGLISH_LEVEL.sub("", plain_heading(text)[:_LONGEST])
         names_by_level = [
             _names(level, (within,) if within and level == TAMBON else self._provinces) for level in levels
@@ -246,7 +251,8 @@ def _listed(text: str, names: Names) -> tuple[list[str], Code | None]:
     """Return the codes for a list of names such as `งาว เถิน และแม่ทะ`, and any doubt about the first."""
     first, *others = (plain_heading(word) for word in _BETWEEN.split(text))
     other_codes = [names[word][0] for word in others if len(names.get(word, ())) == 1]
-    spellings = (first + "".join(others[:1]), plain_heading(text.split(maxsplit=1)[0]), first)  # one tambon is และ
+    # One tambon is named และ, which is also the separator "and".
+    spellings = (first + "".join(others[:1]), plain_heading(text.split(maxsplit=1)[0]), first)
     name = next((name for name in spellings if name in names), None)
     if name is not None:
         return ([*names[name], *other_codes], None) if len(names[name]) == 1 else (other_codes, Code.UNKNOWN_AREA)

@@ -40,7 +40,8 @@ def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) 
     if all(year >= _PLAUSIBLE_FROM for column_years in years.values() for year in column_years):
         return table
     for column in filter(years.get, columns):
-        latest, sheet = max(years[column]), table.sheet.name
+        latest = max(years[column])
+        sheet = table.sheet.name
         choice = Choice(
             aspect=Aspect.SHORT_YEARS,
             subject=table.subject(column),
@@ -84,7 +85,8 @@ def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, 
     # Count the orders in which each text is a valid date. Excel leaves as text those that fit only one.
     orders = {bool(read_date(text)) + bool(read_date(text, month_first=True)) for text in texts} - {0}
     values = [value for _row, value in cells[example[1]]]
-    unchanged, swapped = _days(values), _days([*map(_swapped, values)])
+    unchanged = _days(values)
+    swapped = _days([*map(_swapped, values)])
     if orders:
         is_suspect = orders == {1} and _irregularity(swapped, pattern) <= _irregularity(unchanged, pattern)
     else:

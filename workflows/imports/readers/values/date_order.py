@@ -54,7 +54,8 @@ class _Date:
 
     @property
     def is_ambiguous(self) -> bool:
-        first, second = int(self.parts[1]), int(self.parts[3])
+        first = int(self.parts[1])
+        second = int(self.parts[3])
         return first != second and max(first, second) <= _MONTHS
 
 
@@ -128,9 +129,11 @@ def _guess(dates: Sequence[_Date], heading: str, pattern: Pattern, weekdays: Map
     proofs: dict[bool | None, list[_Date]] = {False: [], True: [], None: []}
     for date in dates:
         proofs[_only_order(date, weekdays.get(date.row) or date.cell)].append(date)
-    day_first, month_first = proofs[False], proofs[True]
+    day_first = proofs[False]
+    month_first = proofs[True]
     if example and month_first and bool(day_first) != is_thai:
-        is_month_first = len(month_first) > max(len(day_first), is_thai)  # One such date in a Thai list may be a typo.
+        # A single month-first date in a Thai list may be a typo.
+        is_month_first = len(month_first) > max(len(day_first), 1 if is_thai else 0)
         return _Guess(_Strength.CONFLICTING, example, is_month_first)
     if day_first or month_first:
         is_month_first = len(month_first) > len(day_first)
@@ -145,7 +148,8 @@ def _guess(dates: Sequence[_Date], heading: str, pattern: Pattern, weekdays: Map
 def _only_order(date: _Date, weekday_text: str) -> bool | None:
     """Return whether the month comes first, if only one order gives a real day with the stated weekday."""
     if not date.is_ambiguous:
-        first, second = int(date.parts[1]), int(date.parts[3])
+        first = int(date.parts[1])
+        second = int(date.parts[3])
         return second > first if min(first, second) <= _MONTHS < max(first, second) else None
     weekday = weekday_in(weekday_text)
     if weekday is None or _NUMERIC.search(date.parts.string, 0, date.parts.start()):
@@ -175,7 +179,10 @@ def _by_sequence(dates: Sequence[_Date], pattern: Pattern) -> bool | None:
         return None
     is_enough = len(distinct) >= _FEWEST_DAYS
     if pattern is Pattern.MONTHLY:
-        return next((order for order in (False, True) if all(day.day == 1 for day in readings[order])), None)
+        for is_month_first, days in zip((False, True), readings, strict=True):
+            if all(day.day == 1 for day in days):
+                return is_month_first
+        return None
     if pattern is Pattern.CLUSTERED:
         day_first, month_first = (max(days) - min(days) for days in readings)
         if _SHORTER_BY * day_first < month_first:

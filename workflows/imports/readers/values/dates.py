@@ -80,13 +80,21 @@ def _read(text: str, *, month_first: bool) -> dt.date | None:
         return None
     month: int | None
     if match := _ISO.fullmatch(text):
-        year, month, day = match[1], int(match[3] or match[5]), match[4] or match[6]
+        year = match[1]
+        month = int(match[3] or match[5])
+        day = match[4] or match[6]
     elif match := _NUMBERS.fullmatch(text):
-        year, month, day = match[3], int(match[1 if month_first else 2]), match[2 if month_first else 1]
+        year = match[3]
+        month = int(match[1 if month_first else 2])
+        day = match[2 if month_first else 1]
     elif match := _WORDS.fullmatch(text):
-        year, month, day = match[3], month_of(match[2]), match[1]
+        year = match[3]
+        month = month_of(match[2])
+        day = match[1]
     elif match := _AMERICAN.fullmatch(text):
-        year, month, day = match[3], month_of(match[1]), match[2]
+        year = match[3]
+        month = month_of(match[1])
+        day = match[2]
     else:
         return None
     date = _date(int(year), month, int(day)) if month else None
@@ -145,7 +153,9 @@ def is_buddhist(year: int) -> bool:
 
 
 def _date(year: int, month: int, day: int) -> dt.date | None:
-    full_year = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
+    full_year = year
+    if year < _CENTURY:
+        full_year += 2500 if is_buddhist(year) else 2000
     try:
         return dt.date(to_common_year(full_year) if full_year >= BUDDHIST_FROM else full_year, month, day)
     except ValueError:

@@ -98,9 +98,14 @@ def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
     months = [(month, match.end()) for match in _DAY_AND_WORD.finditer(text) if (month := month_of(match[1]))]
     if not months or _YEAR_FOLLOWS.match(text, months[-1][1]) or has_days(text):
         return text
-    (first, _end), (last, end) = months[0], months[-1]
-    year = year_of(first)
-    return f"{text[:end]} {year + (last < first)}{text[end:]}" if year else text
+    first_month = months[0][0]
+    last_month, end = months[-1]
+    year = year_of(first_month)
+    if not year:
+        return text
+    if last_month < first_month:  # The range continues into the next year.
+        year += 1
+    return f"{text[:end]} {year}{text[end:]}"
 
 
 def has_days(text: str) -> bool:

@@ -35,12 +35,14 @@ def spelled_baht(text: str) -> Decimal | None:
     match = SPELLED_AMOUNT.search(text)
     if match is None:
         return None
-    baht, satang = _number(match["baht"]), _number(match["satang"] or "")
+    baht = _number(match["baht"])
+    satang = _number(match["satang"] or "")
     return None if baht is None or satang is None else baht + to_baht(satang)
 
 
 def _number(text: str) -> int | None:
-    total, place = 0, _MILLION
+    total = 0
+    place = _MILLION
     digit: int | None = None
     for word in re.findall(_WORD, text):
         if word in _DIGITS:
@@ -51,7 +53,10 @@ def _number(text: str) -> int | None:
             if _PLACES[word] >= place:
                 return None
             place = _PLACES[word]
-            total, digit = total + (digit or 1) * place, None
+            total += (digit or 1) * place
+            digit = None
         else:
-            total, place, digit = (total + (digit or 0)) * _MILLION, _MILLION, None
+            total = (total + (digit or 0)) * _MILLION
+            place = _MILLION
+            digit = None
     return total + (digit or 0)

@@ -53,8 +53,8 @@ def split_office(text: str) -> tuple[str, str]:
     if rest:
         return tidy(first), tidy(rest)
     words = tidy(text).split(" ")
-    at = next((at for at, word in enumerate(words) if at and is_office(word)), len(words))
-    return " ".join(words[:at]), " ".join(words[at:])
+    office_start = next((index for index, word in enumerate(words) if index and is_office(word)), len(words))
+    return " ".join(words[:office_start]), " ".join(words[office_start:])
 
 
 def heading_office(text: str) -> str | None:

@@ -78,7 +78,8 @@ def _first(text: str, last: dt.date, *, month_first: bool) -> dt.date | None:
     month = month_of(match[2]) if match and match[2] else last.month
     if match is None or month is None:
         return None
+    year = last.year - 1 if month > last.month else last.year
     try:
-        return dt.date(last.year - (month > last.month), month, int(match[1]))
+        return dt.date(year, month, int(match[1]))
     except ValueError:
         return None

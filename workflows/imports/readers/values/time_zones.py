@@ -59,7 +59,9 @@ def thai_day(day: dt.date, timestamp: str) -> dt.date:
         return day
     hour = int(match["hour"])
     if match["half"]:
-        hour = hour % 12 + 12 * (match["half"][0] in "Ppห")
+        hour %= 12
+        if match["half"][0] in "Ppห":  # PM or หลังเที่ยง (afternoon)
+            hour += 12
     if match["sign"]:
         offset = (60 * int(match["hours"]) + int(match["minutes"] or 0)) * (1 if match["sign"] == "+" else -1)
     else:

@@ -23,7 +23,8 @@ _WITHIN: Final = re.compile(
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _LONGEST: Final = 60
-_FIRST, _LAST = 1900, 2199
+_FIRST = 1900
+_LAST = 2199
 
 
 def read_year(value: Value) -> int | None:

@@ -12,8 +12,14 @@ from workflows.imports.readers.tables import OF_YEAR, Table, find_tables, plain_
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.vocabulary.budget_names import category_of
 
-TEXT, PROJECT, CATEGORY, CODE, MONEY = "text", "project", "category", "code", "money"
-UNIT, OFFICE, CATEGORY_MONEY = "budget_unit", "unit", "category_money"
+TEXT = "text"
+PROJECT = "project"
+CATEGORY = "category"
+CODE = "code"
+MONEY = "money"
+UNIT = "budget_unit"
+OFFICE = "unit"
+CATEGORY_MONEY = "category_money"
 _OTHER_MONEY: Final = "other_money"
 _MONEY: Final = (
     "งบประมาณ|งบ|วงเงิน|จำนวนเงิน|ยอดเงิน|ยอด|เป็นเงิน|เงิน|จัดสรร|ร่าง|พรบ|พระราชบัญญัติ|รวม|amount|budget|total|allotment"

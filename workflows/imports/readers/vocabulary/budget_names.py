@@ -13,7 +13,8 @@ from workflows.imports.readers.values.areas import province_code
 CAPITAL: Final = "งบลงทุน"
 CATEGORIES: Final = (CAPITAL, "งบดำเนินงาน", "งบรายจ่ายอื่น", "งบเงินอุดหนุน", "งบบุคลากร")
 _FOLDED: Final = str.maketrans("ำีึืู", "าิิิุ", "\u0e47\u0e48\u0e49\u0e4a\u0e4b\u0e4c\u0e4d")
-_PROVINCE, _CLUSTER = "จังหวัด", "กลุมจังหวัด"
+_PROVINCE = "จังหวัด"
+_CLUSTER = "กลุมจังหวัด"
 _LEAST_SIMILARITY: Final = 84
 
 
@@ -53,7 +54,8 @@ def units_named(text: str) -> frozenset[str]:
     text = re.sub(
         r"^[\d\s.:-]*(?:จ\.)?|\([^()\d]*\)$|(?:รวม|จำนวน)? ?(?:\d{5}|\d{1,4} ?(?:โครงการ|รายการ))", "", text[:200]
     )
-    name, units = folded(text), _units()
+    name = folded(text)
+    units = _units()
     if codes := units.get(name) or units.get(_PROVINCE + name) or units.get(_CLUSTER + name):
         return codes
     if code := province_code(text.removeprefix(_PROVINCE)):
