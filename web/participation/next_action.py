@@ -1,4 +1,4 @@
-"""Tells a plan's page what its consultation or committee meeting needs next."""
+"""Suggests the next action for a plan's consultation or committee meeting, for the plan's page."""
 
 from __future__ import annotations
 

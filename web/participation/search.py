@@ -43,16 +43,16 @@ _MINUTES: Final = re.compile(r"(?:signed )?\bminutes\b|(?:รายงาน|บ
 
 def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
     plans = searched_plans(search).values()
-    found = find_opinions(
+    matches = find_opinions(
         search.read.session, search.terms, plans, present_user().actor, limit=search.limit, translate=search.translate
     )
-    return [(Rank.PART_IN_TITLE, opinion) for opinion in found]
+    return [(Rank.PART_IN_TITLE, opinion) for opinion in matches]
 
 
-def _describe_opinions(search: Search, found: Sequence[FoundOpinion]) -> Iterator[Result]:
-    wanted = select(Opinion, Consultation).join(Consultation).where(Opinion.id.in_([match.id for match in found]))
-    opinions = {opinion.id: (opinion, consultation) for opinion, consultation in search.read.session.execute(wanted)}
-    for match in found:
+def _describe_opinions(search: Search, matches: Sequence[FoundOpinion]) -> Iterator[Result]:
+    query = select(Opinion, Consultation).join(Consultation).where(Opinion.id.in_([match.id for match in matches]))
+    opinions = {opinion.id: (opinion, consultation) for opinion, consultation in search.read.session.execute(query)}
+    for match in matches:
         opinion, consultation = opinions[match.id]
         plan = searched_plans(search)[consultation.document_id]
         reads_answer = match.partner_text is None or match.is_assigned or consultation.answered_at is not None
@@ -90,7 +90,7 @@ def _units(_search: Search) -> list[str]:
 
 
 def _find_meetings(search: Search) -> list[tuple[Rank, Hit]]:
-    """Find meetings. A word for minutes stands for the committee meetings whose minutes are final."""
+    """Find meetings. A search for "minutes" also finds the committee meetings whose minutes are final."""
     session = search.read.session
     units = search.shared(_units)
     hits = find_entries(session, search.terms, "meeting", units, limit=search.limit)
@@ -149,8 +149,8 @@ def _find_agreements(search: Search) -> list[tuple[Rank, Hit]]:
 
 def _describe_agreements(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
     session = search.read.session
-    wanted = select(Partnership.id, Partnership.state).where(Partnership.id.in_([hit.record for hit in hits]))
-    states = {row.id: State(row.state) for row in session.execute(wanted)}
+    query = select(Partnership.id, Partnership.state).where(Partnership.id.in_([hit.record for hit in hits]))
+    states = {row.id: State(row.state) for row in session.execute(query)}
     for entry in load_entries(session, hits):
         status, tone = AGREEMENT_STATES[states[entry.record]]
         yield Result(

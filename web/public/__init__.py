@@ -1,4 +1,7 @@
-"""The public site: without sign-in, cookie or script, in plain Thai, first on a telephone."""
+"""The public site. It needs no sign-in or cookies, uses plain Thai and is designed for phones first.
+
+Its pages work without scripts.
+"""
 
 from __future__ import annotations
 

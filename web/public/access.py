@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table of the public site, which states the expected response at each route."""
 
 from __future__ import annotations
 
@@ -28,9 +28,15 @@ ROUTES: Final = under(
     Route("GET", "public.receipt", _l("Receipt for your opinion"), _BY_CODE),
     Route("POST", "public.change", _l("Correct or withdraw an opinion by its receipt"), _BY_CODE),
     Route("GET", "public.invitation", _l("Your invitation to the consultation"), _BY_CODE),
-    Route("POST", "public.answer_invitation", _l("Send my reply"), (
-        line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED), _UNKNOWN,
-    )),
+    Route(
+        "POST",
+        "public.answer_invitation",
+        _l("Send my reply"),
+        (
+            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED),
+            _UNKNOWN,
+        ),
+    ),
     Route("GET", "public.report", _l("What you said, what we did"), _OPEN),
     Route("GET", "public.answer", _l("One answer, once it is published"), _NOT_YET),
     Route("GET", "public.report_file", _l("The report as a file, once it is published"), _NOT_YET),
@@ -39,15 +45,26 @@ ROUTES: Final = under(
     Route("GET", "public.projects", _l("Projects of the plan"), _OPEN),
     Route("GET", "public.support", _l("Support from partners"), _OPEN),
     Route("GET", "public.support_project", _l("Offer to support this project"), _OPEN),
-    Route("POST", "public.offer_support", _l("Send the offer of support"), (
-        line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED), _UNKNOWN,
-    )),
+    Route(
+        "POST",
+        "public.offer_support",
+        _l("Send the offer of support"),
+        (
+            line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED),
+            _UNKNOWN,
+        ),
+    ),
     Route("GET", "public.notice", _l("Link and poster"), _OPEN),
-    Route("GET", "public.book", _l("Download the whole book"), (
-        line(Thing.FINISHED_PLAN, EVERYBODY, Answer.UNKNOWN),
-        line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),  # of its working copy
-        _UNKNOWN,
-    )),
+    Route(
+        "GET",
+        "public.book",
+        _l("Download the whole book"),
+        (
+            line(Thing.FINISHED_PLAN, EVERYBODY, Answer.UNKNOWN),
+            line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),  # of its working copy
+            _UNKNOWN,
+        ),
+    ),
     Route("GET", "public.datasets", _l("Open data"), page_lines(EVERYBODY)),
     Route("GET", "public.dataset", _l("Read released data"), _BY_CODE),
     Route("GET", "public.dataset_csv", _l("Download for Excel (CSV)"), _BY_CODE),
@@ -63,4 +80,4 @@ ROUTES: Final = under(
     Route("GET", "public.plan_image", _l("An image in a chapter"), _NOT_YET),
     Route("GET", "public.generated_book", _l("Public copy of the plan book"), _NOT_YET),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
-)  # fmt: skip
+)

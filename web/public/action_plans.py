@@ -1,4 +1,4 @@
-"""Publishes announced action plans, and gives the task that announces a plan its address on this site."""
+"""Publishes announced action plans, and fills in a plan's public URL in the task that announces it."""
 
 from __future__ import annotations
 
@@ -44,12 +44,12 @@ def action_plan_page(code: str, cycle: str) -> Response:
 
 
 def install_panels(panels: Panels) -> None:
-    """Fill in the address at which a plan is published."""
+    """Fill in the URL at which a plan is published."""
     for process_id in _ANNOUNCING_PROCESSES:
         panels.add_inputs(process_id, "announce", _public_address)
 
 
-def _public_address(_read: Reading, task: Task, typed: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
-    if any(typed.get(_URL_INPUT, ())) or not task.business_key or not public_site():
+def _public_address(_read: Reading, task: Task, draft: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
+    if any(draft.get(_URL_INPUT, ())) or not task.business_key or not public_site():
         return {}
     return {_URL_INPUT: [full_address(url_for("public.year", **place_of(task.business_key)))]}

@@ -28,7 +28,7 @@ from workflows.plans.models import PlanFile
 
 @dataclass(frozen=True, slots=True)
 class ApprovedPlan:
-    """What the public can read of an approved plan."""
+    """The parts of an approved plan that the public can read."""
 
     plan: PublicPlan
     outline: Outline | None

@@ -1,4 +1,4 @@
-"""What all public pages stand on: their addresses, the switch, compression, and the minute for which they are kept."""
+"""The blueprint of the public site, with its URL prefixes, on/off setting, compression and caching."""
 
 from __future__ import annotations
 
@@ -24,28 +24,28 @@ blueprint.add_app_template_filter(masked_markup)
 
 
 def shared(body: str | Response) -> Response:
-    """Answer with what is the same for everybody: anybody may keep it for a minute, and then ask whether it holds."""
-    answer = pass_gate(make_response(body))  # A hash of the unmasked page would confirm a guessed number.
-    answer.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
-    answer.add_etag(weak=True)  # compressed or not, it says the same
-    answer.make_conditional(request)
-    return answer
+    """Return a response that is the same for everybody. It may be cached for a minute, and then revalidated."""
+    response = pass_gate(make_response(body))  # Mask first: an ETag of the unmasked page could confirm a guess.
+    response.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    response.add_etag(weak=True)  # weak, because the compressed and uncompressed pages share it
+    response.make_conditional(request)
+    return response
 
 
 def personal(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
-    """Answer with a page of one sender: nobody keeps or lists it, and no further request names its address."""
+    """Return a page for one sender, which is not cached or indexed and whose URL is never sent as a referrer."""
     return make_response(page, status, {"Referrer-Policy": "no-referrer", "X-Robots-Tag": "noindex"})
 
 
 @blueprint.app_template_global()
 def full_address(path: str) -> str:
-    """Return an address of this site as it is printed, or sent by LINE."""
+    """Return the absolute URL of a path on this site, for printing or for sharing on LINE."""
     return (composition().settings.site_url or request.url_root).rstrip("/") + path.removeprefix(request.script_root)
 
 
 @blueprint.app_template_global()
 def public_site() -> str:
-    """Return the address of the first public page; empty where the site is switched off."""
+    """Return the URL of the public home page, or an empty string if the site is switched off."""
     return url_for("public.index") if composition().settings.public_site else ""
 
 

@@ -1,4 +1,4 @@
-"""The uploaded book of a draft that is before the public, or of an approved plan."""
+"""Serves the uploaded book of a draft under public consultation, or of an approved plan."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from workflows.participation.opinions import public_queries as seen
 @blueprint.get(f"{PLAN}/book/<int:file_id>")
 @public
 def book(unit: str, cycle: str, file_id: int) -> Response:
-    """Answer it under the title of the plan: what an office has called its file is its own affair."""
+    """Serve the book under the plan's title, because the office's own file name is not public."""
     with reading() as read:
         plan = seen.find_plan(read.session, seen.public_unit(read.session, unit), cycle, now=read.now) or abort(404)
-        drafts = (one for heard in plan.rounds for one in seen.draft_books(read.session, heard))
+        drafts = (draft for public_round in plan.rounds for draft in seen.draft_books(read.session, public_round))
         books = (*drafts, *seen.approved_books(read.session, plan))
-        file = next((one for one in books if one.id == file_id), None) or abort(404)
+        file = next((candidate for candidate in books if candidate.id == file_id), None) or abort(404)
         name = plan.document.title + (KIND_OF_TYPE[file.media_type].ending if file.media_type in KIND_OF_TYPE else "")
     opened = open_stored(file)
     return damaged(file) if opened is None else send_bytes(file, *opened, name=name, shown=False)

@@ -1,4 +1,4 @@
-"""The draft that was put to consultation, topic by topic, and what others have said of it."""
+"""The pages that show the draft under consultation by topic, and the released opinions on it."""
 
 from __future__ import annotations
 
@@ -21,26 +21,28 @@ from workflows.plans.content.objects.issue_numbers import label_of
 @blueprint.get(f"{ROUND}/draft")
 @public
 def draft(unit: str, cycle: str, number: int) -> Response:
-    """Show the topics of a draft; or one of them, one object, or what a search finds."""
+    """Show a draft's list of topics, one topic, one object or the results of a search."""
     with reading() as read:
-        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        content = seen.find_draft(read.session, heard)
+        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        content = seen.find_draft(read.session, round_)
         topic = chosen_topic(read.session, content) if content else None
         if topic is None:
-            books, outline = seen.draft_books(read.session, heard), content and outline_of(read.session, content)
-            return shared(render_template("public/draft.html", heard=heard, outline=outline, books=books))
-        page = paged(topic.entries, lambda one: len(one.said))
-        said = seen.spoken_of(read.session, heard, {one.uid for one in page.rows})
-        return shared(render_template("public/topic.html", heard=heard, topic=topic, page=page, said=said, kinds=KINDS))
+            books, outline = seen.draft_books(read.session, round_), content and outline_of(read.session, content)
+            return shared(render_template("public/draft.html", heard=round_, outline=outline, books=books))
+        page = paged(topic.entries, lambda entry: len(entry.said))
+        commented_uids = seen.spoken_of(read.session, round_, {entry.uid for entry in page.rows})
+        return shared(
+            render_template("public/topic.html", heard=round_, topic=topic, page=page, said=commented_uids, kinds=KINDS)
+        )
 
 
 @blueprint.get(f"{ROUND}/images/<sha256>")
 @public
 def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
-    """Serve an image of the edition that a round has put before the public."""
+    """Serve an image of the edition under consultation."""
     with reading() as read:
-        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        if not seen.shows_image(read.session, heard, sha256):
+        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        if not seen.shows_image(read.session, round_, sha256):
             abort(404)
     return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
 
@@ -48,14 +50,16 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
 @blueprint.get(f"{ROUND}/opinions")
 @public
 def opinions(unit: str, cycle: str, number: int) -> Response:
-    """Count what came in, and show the texts that a person has released: all, or those about one object."""
+    """Show the numbers of opinions and the released texts, optionally only those about one object."""
     with reading() as read:
-        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        content, about = seen.find_draft(read.session, heard), request.args.get("about")
+        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        content, about = seen.find_draft(read.session, round_), request.args.get("about")
         names = {uid: label_of(content, item) for uid, item in content.items.items()} if content else {}
         if about and about not in names:
             abort(404)
-        lengths = seen.released_lengths(read.session, heard, about=about)
-        page = paged(list(lengths), lambda one: lengths[one])
-        told = {"totals": tally(read.session, heard), "texts": seen.released(read.session, page.rows)}
-        return shared(render_template("public/opinions.html", heard=heard, page=page, names=names, about=about, **told))
+        lengths = seen.released_lengths(read.session, round_, about=about)
+        page = paged(list(lengths), lambda opinion_id: lengths[opinion_id])
+        context = {"totals": tally(read.session, round_), "texts": seen.released(read.session, page.rows)}
+        return shared(
+            render_template("public/opinions.html", heard=round_, page=page, names=names, about=about, **context)
+        )

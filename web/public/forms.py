@@ -1,4 +1,4 @@
-"""What a sender is asked, and what is wrong with an answer."""
+"""Reads and validates the fields of public forms."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _LONGEST_LINE: Final = 254
 
 @dataclass(slots=True)
 class Form:
-    """Reads the fields of the request, and notes by field what is wrong."""
+    """A reader of the request's fields, which collects an error message for each invalid field."""
 
     errors: dict[str, str] = field(default_factory=dict)
 
@@ -45,21 +45,21 @@ class Form:
         return chosen if chosen in SECTORS else ""
 
     def area(self, provinces: tuple[str, ...]) -> str:
-        """Return the code of the tambon or district that was named."""
-        typed = request.form["area"]
-        code = _areas(provinces).in_text(typed).area if len(typed) <= _LONGEST_LINE else None
+        """Return the code of the sub-district or district that was entered."""
+        text = request.form["area"]
+        code = _areas(provinces).in_text(text).area if len(text) <= _LONGEST_LINE else None
         if code and code.isdecimal():
             return code
         self.errors["area"] = _("We cannot tell which sub-district this is. Add its district, or leave it empty.")
         return ""
 
     def email(self, *, is_needed: bool = False) -> str:
-        """Return the one address that was given, if any."""
-        typed = request.form.get("email", "").strip()
-        found = find_addresses(typed) if 0 < len(typed) <= _LONGEST_LINE else []
-        if len(found) == 1:
-            return found[0]
-        if typed or is_needed:
+        """Return the email address that was entered, if there is exactly one."""
+        text = request.form.get("email", "").strip()
+        addresses = find_addresses(text) if 0 < len(text) <= _LONGEST_LINE else []
+        if len(addresses) == 1:
+            return addresses[0]
+        if text or is_needed:
             self.errors["email"] = _(
                 "Give one email address, such as somchai@example.com. If you have none, leave it empty."
             )
@@ -68,7 +68,7 @@ class Form:
 
 @lru_cache(maxsize=128)
 def places_in(provinces: tuple[str, ...]) -> list[str]:
-    """Return the districts and tambons that are proposed while somebody types."""
+    """Return the districts and sub-districts that are suggested while the user types."""
     return names_within(provinces)
 
 

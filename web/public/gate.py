@@ -1,7 +1,7 @@
-"""The gate that all public content passes. It masks personal data unless an exception is declared.
+"""Masks personal data in every public response, unless an exception is declared.
 
-Pages and XML are masked as they leave, so a new template or field is protected without any code of its own. A view that
-writes a file passes its records through `masked` first. Stored documents and pictures are never altered.
+HTML and XML are masked after rendering, so a new template or field is protected without any code of its own. A view
+that writes a file passes its records through `masked` first. Stored documents and pictures are never altered.
 """
 
 from __future__ import annotations
@@ -31,9 +31,9 @@ PUBLIC_ON_PURPOSE: Final = {
     "reference": "The digits of a random reference or a hash can look like a phone or ID number by chance.",
     "survey_options": "A respondent could not tell these options apart if they were masked.",
 }
-"""The fields whose personal data stays, each with its reason."""
+"""The fields whose personal data is not masked, each with the reason."""
 PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
-"""Public pages outside the public site. They are listed here because an area may not import the gate."""
+"""Public pages outside the public site. They are listed here because an area may not import this module."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
@@ -44,7 +44,8 @@ TICKETS: Final = frozenset({"public.say"})
 _MARKUP_TYPES: Final = frozenset({"text/html", "application/rdf+xml"})
 _LONGEST_CACHED: Final = 2_000
 _INLINE_TAG: Final = re.compile(r"(</?(?:strong|em|b|i|u|sub|sup|mark|wbr)>)")
-# A text area holds the visitor's own words. Formatting does not end a text, because it can divide a number.
+# A text area is skipped because it holds the visitor's own input. Inline formatting is not a boundary, because it can
+# occur inside a number.
 _BOUNDARY: Final = re.compile(
     rf"(<textarea\b.*?</textarea>|<style\b.*?</style>|(?!{_INLINE_TAG.pattern[1:-1]})<[^>]*>)", re.DOTALL
 )
@@ -59,7 +60,7 @@ _Record = TypeVar("_Record")
 
 
 def public_on_purpose(text: str, field: str) -> str:
-    """Let the personal data in a text stay in this response. `field` is a key of `PUBLIC_ON_PURPOSE`."""
+    """Exempt the personal data in a text from masking in this response. `field` is a key of `PUBLIC_ON_PURPOSE`."""
     if field not in PUBLIC_ON_PURPOSE:
         raise LookupError(f"Expected a field of PUBLIC_ON_PURPOSE, but got {field!r}.")
     g.public_pieces = _allowed() | {piece for piece, kind in PUBLIC_OUTPUT.pieces(text) if kind}
@@ -73,7 +74,7 @@ def masked(record: _Record) -> _Record:
 
 
 def masked_markup(markup: str) -> Markup:
-    """Mask rendered HTML as the gate would, for a preview."""
+    """Mask rendered HTML as on the public site, for a preview."""
     return Markup(_masked_markup(str(escape(markup))))  # noqa: S704 (escaped here, and masking escapes what it changes)
 
 
@@ -108,13 +109,13 @@ def _masked_value(value: Any) -> Any:
         return getattr(value, "_make", type(value))(map(_masked_value, value))
     if is_dataclass(value) and not isinstance(value, type):
         return replace(
-            value, **{one.name: _masked_value(getattr(value, one.name)) for one in fields(value) if one.init}
+            value, **{field.name: _masked_value(getattr(value, field.name)) for field in fields(value) if field.init}
         )
     return value
 
 
 def _reveals_person(url: str, allowed: frozenset[str]) -> bool:
-    """Tell whether a URL contains personal data. A masked URL would lead nowhere, so such a link is left out."""
+    """Return whether a URL contains personal data. Such a link is omitted, because a masked URL would not work."""
     plain = _RANDOM_ID.sub("x", url)
     readings = (unquote(plain), re.sub(r"[/?&=#]", " ; ", unquote_plus(plain)))
     return any(_masked_text(text, allowed) != text for text in readings)
@@ -141,13 +142,13 @@ def _masked_markup(markup: str) -> str:
         result = _masked_text(text, allowed)
         return escaped if result == text else html.escape(result)
 
-    def link(found: re.Match[str]) -> str:
-        return "" if _reveals_person(html.unescape(found[1]), allowed) else found[0]
+    def link(match: re.Match[str]) -> str:
+        return "" if _reveals_person(html.unescape(match[1]), allowed) else match[0]
 
     def parts() -> Iterator[str]:
         for index, part in enumerate(_BOUNDARY.split(markup)):
             if index % 2:
-                yield _TEXT_ATTRIBUTE.sub(lambda found: found[1] + mask(found[2]), _LINK_ATTRIBUTE.sub(link, part))
+                yield _TEXT_ATTRIBUTE.sub(lambda match: match[1] + mask(match[2]), _LINK_ATTRIBUTE.sub(link, part))
             elif not part.strip():
                 yield part
             else:
@@ -159,7 +160,7 @@ def _masked_markup(markup: str) -> str:
 def _masked_paragraph(markup: str, allowed: frozenset[str]) -> str:
     """Mask a text across its formatting. Each tag keeps its place, or follows the placeholder that covers its place."""
     parts = _INLINE_TAG.split(markup)
-    texts = [html.unescape(one) for one in parts[::2]]
+    texts = [html.unescape(part) for part in parts[::2]]
     whole = "".join(texts)
     if _masked_text(whole, allowed) == whole:
         return markup
@@ -167,14 +168,14 @@ def _masked_paragraph(markup: str, allowed: frozenset[str]) -> str:
     tags = deque(zip(offsets, parts[1::2], strict=True))
     output: list[str] = []
     start = 0
-    for piece, shown in PUBLIC_OUTPUT.replacements(whole, keep=allowed):
-        last = start + len(piece) if shown == piece else start
+    for piece, replacement in PUBLIC_OUTPUT.replacements(whole, keep=allowed):
+        last = start + len(piece) if replacement == piece else start
         written = 0
         while tags and tags[0][0] <= last:
             offset, tag = tags.popleft()
             cut = max(written, offset - start)
-            output += [html.escape(shown[written:cut]), tag]
+            output += [html.escape(replacement[written:cut]), tag]
             written = cut
-        output.append(html.escape(shown[written:]))
+        output.append(html.escape(replacement[written:]))
         start += len(piece)
     return "".join([*output, *(tag for _offset, tag in tags)])

@@ -1,4 +1,4 @@
-"""Where a plan stands, its forum and its money, in the words of pages, posters and previews alike."""
+"""Texts about a plan's status, forum and budget, which the pages, posters and link previews share."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _IN_STATE: Final = {
 
 
 def headline(plan: PublicPlan | None) -> str:
-    """Say in one sentence where a plan stands."""
+    """Describe a plan's status in one sentence."""
     if plan is None:
         return str(_("No plan has been started here yet"))
     if plan.open_round:
@@ -49,37 +49,37 @@ def headline(plan: PublicPlan | None) -> str:
         day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
         return str(_("Have your say on the draft until %(day)s", day=day))
     if plan.has_skipped_review and plan.stage is not Stage.REVIEW:
-        coming = _("The plan will be announced, but a review step was skipped")
-        return str(coming if plan.stage else _("The plan was announced, but a review step was skipped"))
+        before_announcement = _("The plan will be announced, but a review step was skipped")
+        return str(before_announcement if plan.stage else _("The plan was announced, but a review step was skipped"))
     if plan.stage is Stage.ANSWERING and not plan.rounds:
         return str(_("The draft is being considered"))
     return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
 
 
-def day_words(plan: PublicPlan, station: Station) -> str:
-    """Say when a stage ended, or is to end."""
-    day = short_date(station.day) if station.day else ""
-    if station.skipped:
-        return str(_("skipped: %(bodies)s", bodies=", ".join(label(_SKIPPED, body) for body in station.skipped)))
-    if station.is_left_out:
+def day_words(plan: PublicPlan, progress: Station) -> str:
+    """Describe when a stage ended, or is due to end."""
+    day = short_date(progress.day) if progress.day else ""
+    if progress.skipped:
+        return str(_("skipped: %(bodies)s", bodies=", ".join(label(_SKIPPED, body) for body in progress.skipped)))
+    if progress.is_left_out:
         return str(_("not held this time"))
-    if station.is_done or not day:
+    if progress.is_done or not day:
         return day
-    if station.is_now and plan.open_round:
+    if progress.is_now and plan.open_round:
         return str(_("open until %(day)s", day=day))
-    return str(_("was planned for %(day)s", day=day) if station.is_outdated else _("expected %(day)s", day=day))
+    return str(_("was planned for %(day)s", day=day) if progress.is_outdated else _("expected %(day)s", day=day))
 
 
 def forum_facts(forum: Forum) -> list[tuple[str, str]]:
-    """Return when and where a forum is, then what the unit says of it."""
+    """Return the labelled time and place of a forum, followed by the unit's notes on it."""
     when = " ".join([weekday_date(forum.day), *([clock_time(forum.time)] if forum.time else [])])
     where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
     notes = ((str(FORUM_NOTES[name]), public_on_purpose(text, "forum_notes")) for name, text in forum.notes.items())
-    return [one for one in ((_("Day and time"), when), (_("Where it is"), where), *notes) if one[1]]
+    return [fact for fact in ((_("Day and time"), when), (_("Where it is"), where), *notes) if fact[1]]
 
 
 def money_words(satang: int) -> str:
-    """Say an amount as people do, large ones in millions; nothing of none."""
+    """Format an amount in baht, or in million baht if it is large. Zero gives an empty string."""
     if satang < MILLION_BAHT:
         return str(_("%(amount)s baht", amount=format_baht(satang))) if satang else ""
     return str(_("%(amount)s million baht", amount=number(to_million_baht(satang), 2).rstrip("0").rstrip(".")))

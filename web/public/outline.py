@@ -1,6 +1,6 @@
-"""Sealed content as the public reads it: topics, and for each object and paragraph the few things said of it.
+"""Turns a sealed edition into the public outline: topics, with an entry for each object and paragraph.
 
-Only the fields named here come out: never who writes a part, what is still to be mended, or answers to findings.
+Only the fields that this module names are published. Authors, open corrections and answers to findings never are.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ _LONGEST_CUT: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """An object or a block of a chapter; lists show its `brief`, its own page the `details` too."""
+    """An object or a block of a chapter. Lists show its `brief` facts, and its own page adds the `details`."""
 
     uid: str
     kind: Kind
@@ -73,13 +73,13 @@ class Entry:
 
     @property
     def said(self) -> str:
-        """All its words."""
+        """All the text of the entry, including its facts."""
         return " ".join([self.full_text or self.text, *(text for _name, text in (*self.brief, *self.details))])
 
 
 @dataclass(frozen=True, slots=True)
 class Topic:
-    """What a reader chooses first."""
+    """A section of the outline that a reader can open from the table of contents."""
 
     key: str
     name: str
@@ -95,30 +95,30 @@ class Outline:
         self.numbers = book_numbers(content)
         self._folded: list[tuple[str, Entry]] = []
         self.projects = self.entries(content.every(Project))
-        self.satang = sum(one.satang for one in self.projects)
+        self.satang = sum(project.satang for project in self.projects)
         self.issues = list(self._issues(content))
-        tops = content.parts(None, Body)
-        aims = (one for one in tops if not isinstance(one.body, Section | Need | Issue | Project | ProjectSet))
-        listed = (one for one in content.items.values() if isinstance(one.body, Project | ProjectSet))
+        roots = content.parts(None, Body)
+        goals = (root for root in roots if not isinstance(root.body, Section | Need | Issue | Project | ProjectSet))
+        projects_and_sets = (item for item in content.items.values() if isinstance(item.body, Project | ProjectSet))
         indicators = (item for item in content.every(Indicator) if is_of_the_plan(content, item))
         targets = sorted(content.every(Target), key=lambda target: target.body.horizon is not Horizon.FIVE_YEARS)
         self.vision = targets[0].body.name if targets else ""
         self._links = [_links(content, item, references) for item in linked_items(content)]
         self._generated = self._generated_parts(content)
         others = (
-            Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
+            Topic("projects", _("All projects"), self.entries(projects_and_sets), _sum_words(self.projects)),
             Topic(
                 "aims",
                 _("Goals of the plan"),
-                self.entries(one for top in aims for one in content.within(top.uid)),
+                self.entries(part for goal in goals for part in content.within(goal.uid)),
             ),
             Topic("indicators", _("How success is measured"), self.entries(indicators)),
             Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
             Topic("links", _("Links to national and regional plans"), self._links),
         )
-        self.topics = [*self.issues, *(one for one in others if one.entries)]
-        chapters = ((one, self.within(content, one.uid)) for one in content.parts(None, Section))
-        self.chapters = [Topic(one.uid, within[0].text, within) for one, within in chapters]
+        self.topics = [*self.issues, *(topic for topic in others if topic.entries)]
+        chapters = ((chapter, self.within(content, chapter.uid)) for chapter in content.parts(None, Section))
+        self.chapters = [Topic(chapter.uid, entries[0].text, entries) for chapter, entries in chapters]
 
     def entries(self, items: Iterable[Item[Body]]) -> list[Entry]:
         """Return the entries of some objects."""
@@ -132,27 +132,37 @@ class Outline:
         return [*self._of[uid], *parts, *self._generated.get(uid, ())]
 
     def found(self, text: str) -> list[Entry]:
-        """Return the entries that have all words of a search, else most of its Thai words; projects first."""
+        """Return the entries that contain all words of a search, or else most of its Thai words.
+
+        Projects come first.
+        """
         if not self._folded:
-            projects = {(one.text, one.satang) for one in self.projects}
-            others = (one for own in self._of.values() for one in own if (one.text, one.satang) not in projects)
+            projects = {(project.text, project.satang) for project in self.projects}
+            others = (
+                entry
+                for entries in self._of.values()
+                for entry in entries
+                if (entry.text, entry.satang) not in projects
+            )
             # An item's name finds the item itself, so its links are searched without the name.
             links = [(searchable(" ".join(map(" ".join, entry.brief))), entry) for entry in self._links]
             self._folded = [(searchable(entry.said), entry) for entry in (*self.projects, *others)] + links
         searches = spellings(text)
-        wanted = [set(map(without_tones, search)) for search in searches]
+        term_sets = [set(map(without_tones, search)) for search in searches]
         exact = [
-            entry for folded, entry in self._folded if any(all(word in folded for word in search) for search in wanted)
+            entry
+            for folded, entry in self._folded
+            if any(all(word in folded for word in search) for search in term_sets)
         ]
         if exact or len(text) > _LONGEST_CUT:
             return exact
-        words = {without_tones(word) for one in searches[0] for word in words_of(one)}
-        shares = [sum(len(word) for word in words if word in said) for said, _entry in self._folded]
-        least = max([*shares, sum(map(len, words)) / 2])
-        return [entry for (_said, entry), share in zip(self._folded, shares, strict=True) if share >= least]
+        thai_words = {without_tones(word) for term in searches[0] for word in words_of(term)}
+        scores = [sum(len(word) for word in thai_words if word in folded) for folded, _entry in self._folded]
+        min_score = max([*scores, sum(map(len, thai_words)) / 2])
+        return [entry for (_folded, entry), score in zip(self._folded, scores, strict=True) if score >= min_score]
 
     def _generated_parts(self, content: Content) -> dict[str, list[Entry]]:
-        """Return what the shipped layout of the book adds to written chapters, by the chapter's uid."""
+        """Return the entries that the default book layout adds to written chapters, by the chapter's UID."""
         sources: dict[str, Sequence[Item[Body]]] = {
             layout.BOOK_INDICATORS: content.parts(None, Indicator),
             layout.BOOK_NEEDS: content.every(Need),
@@ -169,21 +179,24 @@ class Outline:
         return generated
 
     def _issues(self, content: Content) -> Iterator[Topic]:
-        serving: defaultdict[str, list[Item[Project]]] = defaultdict(list)
+        projects_by_issue: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
             for uid in issue_ids_of(content, project):
-                serving[uid].append(project)
+                projects_by_issue[uid].append(project)
         for issue in content.every(Issue):
-            own, projects = self.entries(content.within(issue.uid)), self.entries(serving[issue.uid])
+            issue_entries, projects = (
+                self.entries(content.within(issue.uid)),
+                self.entries(projects_by_issue[issue.uid]),
+            )
             hint = _sum_words(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
-            yield Topic(issue.uid, own[0].text, [own[0], *projects, *own[1:]], hint)
+            yield Topic(issue.uid, issue_entries[0].text, [issue_entries[0], *projects, *issue_entries[1:]], hint)
 
 
 _outlines: WeakKeyDictionary[Content, Outline] = WeakKeyDictionary()
 
 
 def outline_of(session: Session, content: Content) -> Outline:
-    """Return the outline of sealed content; it is made once, and kept as long as that is."""
+    """Return the outline of sealed content. It is cached for as long as the content stays in memory."""
     if content not in _outlines:
         references = ReferenceNames.of(trees_of(session, content)) if linked_items(content) else ReferenceNames()
         _outlines[content] = Outline(content, references)
@@ -192,7 +205,7 @@ def outline_of(session: Session, content: Content) -> Outline:
 
 def _sum_words(projects: Sequence[Entry]) -> str:
     count = _("%(count)s projects", count=number(len(projects))) if projects else ""
-    return " · ".join(filter(None, [count, money_words(sum(one.satang for one in projects))]))
+    return " · ".join(filter(None, [count, money_words(sum(project.satang for project in projects))]))
 
 
 def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
@@ -216,14 +229,14 @@ def _links(content: Content, item: Item[Body], references: ReferenceNames) -> En
 
 
 def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:
-    places = [*body.places, *(place for one in content.parts(uid, Activity) for place in one.body.places)]
+    places = [*body.places, *(place for activity in content.parts(uid, Activity) for place in activity.body.places)]
     money = content.money(uid)
     satang = sum(money.values())
     brief = [(_("Where it is"), places_in_words(places)), (_("Money in the plan"), money_words(satang))]
     undivided = (body.stated_total or 0) if isinstance(body, Project) and not satang else 0
     if undivided:
         brief[-1] = (_("Money not divided by year"), money_words(undivided))
-    details = [(_("Assigned to"), ", ".join(one.name for one in body.parties if one.name))]
+    details = [(_("Assigned to"), ", ".join(party.name for party in body.parties if party.name))]
     if isinstance(body, Project):
         details = [
             *((_year(year), money_words(amount)) for year, amount in money.items()),
@@ -234,7 +247,7 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
             (_("Who benefits"), body.target_group),
             *details,
         ]
-    districts = frozenset(one.area[:DISTRICT] for one in places if one.area and one.area.isdecimal())
+    districts = frozenset(place.area[:DISTRICT] for place in places if place.area and place.area.isdecimal())
     return Entry(uid, body.kind, name, None, _filled(brief), _filled(details), satang, districts, undivided)
 
 
@@ -251,8 +264,12 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
             yield _("Starting value"), _("This figure is not published yet.")
         if (cited := body.citation) and cited.source:
             yield _("Source of the data"), cited.source
-        aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
-        yield _("Target to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
+        targets = (
+            f"{number(yearly_value.target)} ({_year(yearly_value.year)})"
+            for yearly_value in body.values
+            if yearly_value.target is not None
+        )
+        yield _("Target to reach"), " · ".join(target.replace(" ", "\u00a0") for target in targets)
 
 
 def _year(year: int) -> str:

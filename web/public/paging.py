@@ -1,4 +1,4 @@
-"""Long lists in pages that stay light, however long their texts are."""
+"""Splits long lists into pages, limited by both the number of rows and the length of their texts."""
 
 from __future__ import annotations
 
@@ -31,16 +31,16 @@ class TextPage(Generic[T]):
         return "?" + urlencode({name: request.args[name] for name in _CHOICES if name in request.args})
 
 
-def paged(rows: Sequence[T], signs_of: Callable[[T], int]) -> TextPage[T]:
-    """Return the page that is asked for; no row is cut."""
+def paged(rows: Sequence[T], length_of: Callable[[T], int]) -> TextPage[T]:
+    """Return the requested page. A row is never split."""
     pages: list[list[T]] = [[]]
-    signs = 0
+    page_length = 0
     for row in rows:
-        own = signs_of(row)
-        if len(pages[-1]) == MOST_ROWS or (signs and signs + own > _MOST_SIGNS):
+        row_length = length_of(row)
+        if len(pages[-1]) == MOST_ROWS or (page_length and page_length + row_length > _MOST_SIGNS):
             pages.append([])
-            signs = 0
+            page_length = 0
         pages[-1].append(row)
-        signs += own
+        page_length += row_length
     page = offset_page("page", len(pages), size=1)
     return TextPage(pages[page.offset], len(rows), page)

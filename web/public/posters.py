@@ -1,4 +1,7 @@
-"""The poster, the one-page summary and the picture for LINE: set once for what they say, and only so many a minute."""
+"""Serves the poster, the one-page summary and the preview image for LINE.
+
+They are cached by their content, and only a limited number are rendered each minute.
+"""
 
 from __future__ import annotations
 
@@ -30,12 +33,12 @@ from workflows.plans.documents.posters import Notice, NoticeKind, Part, printed_
 
 log = structlog.get_logger("web")
 MOST_A_MINUTE: Final = 20
-_MOST_KEPT: Final = 300  # three of each province and cluster
+_MOST_KEPT: Final = 300  # three for each province and cluster
 _MOST_TOPICS: Final = 8
 
 
 class _Shelf:
-    """What a process has set lately. Anybody may ask, so nobody can make it set more than `MOST_A_MINUTE`."""
+    """One process's cache of rendered notices. Rendering is rate-limited, because anybody can request it."""
 
     def __init__(self) -> None:
         self._kept: Cache[Notice, bytes] = Cache(_MOST_KEPT)
@@ -43,8 +46,8 @@ class _Shelf:
         self._turn = threading.Lock()
 
     def get(self, notice: Notice, now: dt.datetime) -> bytes:
-        if made := self._kept.get(notice):
-            return made
+        if rendered := self._kept.get(notice):
+            return rendered
         with computing(), self._turn:
             return self._kept.get_or_load(notice, lambda: self._render(notice, now))
 
@@ -58,26 +61,26 @@ class _Shelf:
 @blueprint.get("/<unit>/share/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")
 @public
 def notice(unit: str, sheet: str) -> Response:
-    """Answer one of them, of the present plan or that of `?year=`."""
+    """Serve the poster, summary or preview of the current plan, or of the plan that `?year=` selects."""
     kind = NoticeKind(sheet)
     with reading() as read:
-        said, now = masked(_notice(read, unit, kind)), read.now
+        content, now = masked(_notice(read, unit, kind)), read.now
     try:
-        made = current_app.extensions.setdefault(__name__, _Shelf()).get(said, now)
+        rendered = current_app.extensions.setdefault(__name__, _Shelf()).get(content, now)
     except NotPrinted:
         log.exception("notice_not_printed")
         abort(503)
-    return shared(Response(made, mimetype="image/png" if kind is NoticeKind.PREVIEW else "application/pdf"))
+    return shared(Response(rendered, mimetype="image/png" if kind is NoticeKind.PREVIEW else "application/pdf"))
 
 
 def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
     unit, year = seen.public_unit(read.session, code), request.args.get("year")
     plan = seen.find_plan(read.session, unit, year, now=read.now)
     is_open = plan and plan.open_round
-    invites = (
+    call_to_action = (
         _("No account, no name. Every opinion is answered.") if is_open else _("Follow the plan on your telephone.")
     )
-    head = (plan.document.title if plan else unit.name_th, plain_words.headline(plan), invites)
+    head = (plan.document.title if plan else unit.name_th, plain_words.headline(plan), call_to_action)
     if kind is NoticeKind.PREVIEW:
         return Notice(kind, *head)
     path = url_for("public.year", unit=unit.code, cycle=year) if year else url_for("public.status", unit=unit.code)
@@ -86,22 +89,23 @@ def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
 
 
 def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]:
-    parts, heard = [], plan.current_round
+    parts, round_ = [], plan.current_round
     if in_full:
         approved = find_sealed(read.session, plan.document, plan.approved)
-        content = approved if plan.approved or heard is None else seen.find_draft(read.session, heard)
-        topics = [one for one in outline_of(read.session, content).topics if one.hint] if content else []
-        rows = [(shortened(masked(one.name), 120), one.hint) for one in topics[:_MOST_TOPICS]]
+        content = approved if plan.approved or round_ is None else seen.find_draft(read.session, round_)
+        topics = [topic for topic in outline_of(read.session, content).topics if topic.hint] if content else []
+        rows = [(shortened(masked(topic.name), 120), topic.hint) for topic in topics[:_MOST_TOPICS]]
         rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
         stages = (
-            (f"{one.stage}. {plain_words.STAGES[one.stage]}", _day_with_source(plan, one)) for one in plan.stations
+            (f"{progress.stage}. {plain_words.STAGES[progress.stage]}", _day_with_source(plan, progress))
+            for progress in plan.stations
         )
         parts += [Part(_("What the plan is about"), tuple(rows)), Part(_("How far the plan has come"), tuple(stages))]
-    if heard and (forum := seen.find_forum(read, heard)) and not forum.is_over:
+    if round_ and (forum := seen.find_forum(read, round_)) and not forum.is_over:
         parts.append(Part(_("The forum"), tuple(plain_words.forum_facts(forum)), is_labelled=True))
-    return [one for one in parts if one.rows]
+    return [part for part in parts if part.rows]
 
 
-def _day_with_source(plan: seen.PublicPlan, station: Station) -> str:
-    day = plain_words.day_words(plan, station)
-    return f"{day}\n{public_provenance(station.paper)}" if station.paper else day
+def _day_with_source(plan: seen.PublicPlan, progress: Station) -> str:
+    day = plain_words.day_words(plan, progress)
+    return f"{day}\n{public_provenance(progress.paper)}" if progress.paper else day

@@ -27,7 +27,7 @@ _NO_DISTRICT: Final = "none"
 
 
 class District(NamedTuple):
-    """A district with its projects; one that lies in several stands in each with all its money."""
+    """A district with its projects. A project in several districts counts in each with its whole budget."""
 
     code: str
     name: str
@@ -38,19 +38,19 @@ class District(NamedTuple):
 @blueprint.get(f"{PLAN}/projects")
 @public
 def projects(unit: str, cycle: str) -> Response:
-    """List them; before the approval, say that there are none yet."""
+    """List the plan's projects. Before the plan is approved, the page says that there are none yet."""
     with reading() as read:
-        whose = seen.public_unit(read.session, unit)
-        plan = seen.find_plan(read.session, whose, cycle, now=read.now) or abort(404)
+        owner = seen.public_unit(read.session, unit)
+        plan = seen.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
         content = seen.public_content(read.session, plan.document, plan.approved)
         page = render_template(
             "public/projects.html",
-            unit=whose,
+            unit=owner,
             plan=plan,
             document=plan.document,
             books=seen.approved_books(read.session, plan),
             money=money_words,
-            supported=supported(read.session, whose.code),
+            supported=supported(read.session, owner.code),
             progress=released_progress(read.session, plan.document, content) if content else {},
             **(_listed(read.session, content) if content else {}),
         )
@@ -58,32 +58,39 @@ def projects(unit: str, cycle: str) -> Response:
 
 
 def _listed(session: Session, content: Content) -> dict[str, object]:
-    outline, code, sought = (
+    outline, code, search_text = (
         outline_of(session, content),
         request.args.get("district"),
         request.args.get("q", "").strip(),
     )
     districts = _districts(outline.projects, with_province=content.frame.level == Level.CLUSTER)
-    chosen = (next((one for one in districts if one.code == code), None) or abort(404)) if code else None
+    chosen = (next((district for district in districts if district.code == code), None) or abort(404)) if code else None
     rows = chosen.projects if chosen else outline.projects
-    if sought:
-        found = {uid for one in outline.found(sought) for uid in (one.uid, content.items[one.uid].parent)}
-        rows = [one for one in rows if one.uid in found]
-    page, satang = paged(rows, lambda one: len(one.said)), sum(one.satang for one in rows)
-    undivided = sum(one.undivided for one in rows)
+    if search_text:
+        matching_uids = {
+            uid for entry in outline.found(search_text) for uid in (entry.uid, content.items[entry.uid].parent)
+        }
+        rows = [project for project in rows if project.uid in matching_uids]
+    page, satang = paged(rows, lambda project: len(project.said)), sum(project.satang for project in rows)
+    undivided = sum(project.undivided for project in rows)
     return {"districts": districts, "chosen": chosen, "page": page, "satang": satang, "undivided": undivided}
 
 
-def _districts(listed: Sequence[Entry], *, with_province: bool) -> list[District]:
-    within: defaultdict[str, list[Entry]] = defaultdict(list)
-    for project in listed:
+def _districts(entries: Sequence[Entry], *, with_province: bool) -> list[District]:
+    projects_by_district: defaultdict[str, list[Entry]] = defaultdict(list)
+    for project in entries:
         for code in project.districts or (_NO_DISTRICT,):
-            within[code].append(project)
-    found = [
-        District(code, _name(code, with_province=with_province), own, sum(one.satang for one in own))
-        for code, own in within.items()
+            projects_by_district[code].append(project)
+    districts = [
+        District(
+            code,
+            _name(code, with_province=with_province),
+            district_projects,
+            sum(project.satang for project in district_projects),
+        )
+        for code, district_projects in projects_by_district.items()
     ]
-    return sorted(found, key=lambda one: (one.code == _NO_DISTRICT, -one.satang, one.code))
+    return sorted(districts, key=lambda district: (district.code == _NO_DISTRICT, -district.satang, district.code))
 
 
 def _name(code: str, *, with_province: bool) -> str:

@@ -1,4 +1,4 @@
-"""The receipt: whoever has its code reads, follows, corrects and withdraws one opinion."""
+"""The receipt page, on which the holder of the code reads, follows, corrects or withdraws an opinion."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ _LONGEST_TYPED: Final = 500
 @blueprint.get("/receipt")
 @public
 def find_receipt() -> Response:
-    """Ask for the code of a receipt."""
+    """Show the form for entering a receipt code."""
     return personal(render_template("public/find_receipt.html", errors={}))
 
 
@@ -50,7 +50,7 @@ def find_receipt() -> Response:
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # it changes nothing
 def open_receipt() -> Response:
-    """Lead to the receipt whose code was typed, or whose link was pasted."""
+    """Redirect to the receipt whose code was typed, or whose link was pasted."""
     code = as_printed(request.form.get("code", "")[-_LONGEST_TYPED:].rpartition("/receipt/")[2].partition("?")[0])
     with reading() as read:
         if find_opinion(read.session, code) is None:
@@ -61,7 +61,7 @@ def open_receipt() -> Response:
 @blueprint.get("/receipt/<code>")
 @public
 def receipt(code: str) -> Response:
-    """Show an opinion to its sender, with what has become of it."""
+    """Show an opinion to its sender, with its status and answer."""
     with reading() as read:
         if find_opinion(read.session, code) is None:
             return _unknown(HTTPStatus.NOT_FOUND)
@@ -72,7 +72,10 @@ def receipt(code: str) -> Response:
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 def change(code: str, act: str) -> Response:
-    """Correct or withdraw an opinion, or give or take back an address; a late correction is offered as a new one."""
+    """Correct or withdraw an opinion, or add or remove an email address.
+
+    If a correction comes too late, the form for a new opinion is shown instead.
+    """
     form = Form()
     try:
         transact(lambda uow: _change(uow, as_printed(code), act, form), actor=SYSTEM)
@@ -80,8 +83,8 @@ def change(code: str, act: str) -> Response:
         with reading() as read:
             round_, opinion = public_submission.get_own(read.session, code)
             entry = find_entry(read.session, round_, opinion.about, opinion.passage)[1]
-            heard = seen.as_public(read.session, round_, now=read.now)
-            return personal(form_page(read, heard, form, entry), HTTPStatus.CONFLICT)
+            public_round = seen.as_public(read.session, round_, now=read.now)
+            return personal(form_page(read, public_round, form, entry), HTTPStatus.CONFLICT)
     if not form.errors:
         return redirect(url_for("public.receipt", code=as_printed(code), done=act), HTTPStatus.SEE_OTHER)
     with reading() as read:
@@ -106,8 +109,8 @@ def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
 def _page(read: Reading, code: str, form: Form) -> str:
     session, settings = read.session, composition().settings
     round_, opinion = public_submission.get_own(session, code)
-    held, awaits = round_.consultation, contacts.awaits_answer(round_, opinion)
-    is_answered = held.published_at and opinion.disposition
+    consultation, awaits_answer = round_.consultation, contacts.awaits_answer(round_, opinion)
+    is_answered = consultation.published_at and opinion.disposition
     return render_template(
         "public/receipt.html",
         heard=seen.as_public(session, round_, now=read.now),
@@ -120,12 +123,12 @@ def _page(read: Reading, code: str, form: Form) -> str:
         else None,
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
-        skips=[one for one in seen.skips_of(session, round_.document) if one.round == held.round],
-        expected=_expected_day(read, round_) if awaits else None,
+        skips=[skip for skip in seen.skips_of(session, round_.document) if skip.round == consultation.round],
+        expected=_expected_day(read, round_) if awaits_answer else None,
         release_days=settings.release_days,
         may_correct=public_submission.may_correct(round_, opinion, read.now),
         has_contact=contacts.is_kept(session, opinion),
-        has_mail=awaits and has_mail(settings),
+        has_mail=awaits_answer and has_mail(settings),
         days=settings.keep_contacts.days,
         names_somebody=opinion.public_text is None and PUBLIC.mask(opinion.text) != opinion.text,
         errors=form.errors,
@@ -133,9 +136,9 @@ def _page(read: Reading, code: str, form: Form) -> str:
 
 
 def _expected_day(read: Reading, round_: Round) -> dt.date | None:
-    stations = stations_of(read.session, round_.document, round_.consultation, now=read.now)
-    ahead = (one for one in stations if not (one.is_done or one.is_outdated))
-    return next((one.day for one in ahead if one.stage is Stage.ANSWERING), None)
+    stages = stations_of(read.session, round_.document, round_.consultation, now=read.now)
+    ahead = (progress for progress in stages if not (progress.is_done or progress.is_outdated))
+    return next((progress.day for progress in ahead if progress.stage is Stage.ANSWERING), None)
 
 
 def _unknown(status: HTTPStatus) -> Response:

@@ -1,4 +1,4 @@
-"""What you said, what we did: all answers of a round, each at an address of its own, and as files."""
+"""The public report of a round: the list of answers, a page for each answer, and the downloads."""
 
 from __future__ import annotations
 
@@ -24,50 +24,50 @@ from workflows.plans.models import OpinionGroup
 @blueprint.get(f"{ROUND}/report")
 @public
 def report(unit: str, cycle: str, number: int) -> Response:
-    """Show the answers, or those of one disposition; before the publication, that they are still to come."""
+    """Show all answers, or the answers with one disposition. Before publication, say that they are to come."""
     with reading() as read:
-        session, heard = read.session, seen.public_round(read.session, unit, cycle, number, now=read.now)
-        skips = [one for one in seen.skips_of(session, heard.document) if one.round == number]
-        if not heard.consultation.published_at:
-            return shared(render_template("public/report_coming.html", heard=heard, skips=skips))
-        index = index_of(session, heard)
-        topics = Counter(one[1] for one in index)
-        chosen = asked if (asked := request.args.get("result")) in topics else None
-        page = paged([one for one in index if chosen in {None, one[1]}], lambda one: one[2])
-        rows = rows_of(session, heard, OpinionGroup.id.in_([one[0] for one in page.rows]))
-        shown = {"rows": rows, "page": page, "topics": topics, "chosen": chosen, "figures": tally(session, heard)}
-        lost = len({one.effect.group_id for one in losses_in(session, heard)})
-        return shared(render_template("public/report.html", heard=heard, skips=skips, lost=lost, **shown))
+        session, round_ = read.session, seen.public_round(read.session, unit, cycle, number, now=read.now)
+        skips = [skip for skip in seen.skips_of(session, round_.document) if skip.round == number]
+        if not round_.consultation.published_at:
+            return shared(render_template("public/report_coming.html", heard=round_, skips=skips))
+        index = index_of(session, round_)
+        topics = Counter(entry[1] for entry in index)
+        chosen = requested if (requested := request.args.get("result")) in topics else None
+        page = paged([entry for entry in index if chosen in {None, entry[1]}], lambda entry: entry[2])
+        rows = rows_of(session, round_, OpinionGroup.id.in_([entry[0] for entry in page.rows]))
+        context = {"rows": rows, "page": page, "topics": topics, "chosen": chosen, "figures": tally(session, round_)}
+        lost = len({loss.effect.group_id for loss in losses_in(session, round_)})
+        return shared(render_template("public/report.html", heard=round_, skips=skips, lost=lost, **context))
 
 
 @blueprint.get(f"{ROUND}/report/<int:group_id>")
 @public
 def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
-    """Show one answer with the lines that it has changed, and the released words of those whom it answers."""
+    """Show one answer, with the changes that it caused and the released texts of its opinions."""
     with reading() as read:
-        heard = _published(read, unit, cycle, number)
-        if not (rows := rows_of(read.session, heard, OpinionGroup.id == get_group(read.session, heard, group_id).id)):
+        round_ = _published(read, unit, cycle, number)
+        if not (rows := rows_of(read.session, round_, OpinionGroup.id == get_group(read.session, round_, group_id).id)):
             abort(404)
         lengths = released_in(read.session, group_id)
         page = paged(list(lengths), lengths.__getitem__)
         texts = seen.released(read.session, page.rows)
-        shown = {"row": rows[0], "page": page, "texts": texts, "promises": released_promises(read.session, group_id)}
-        return shared(render_template("public/answer.html", heard=heard, **shown))
+        context = {"row": rows[0], "page": page, "texts": texts, "promises": released_promises(read.session, group_id)}
+        return shared(render_template("public/answer.html", heard=round_, **context))
 
 
 @blueprint.get(f"{ROUND}/{FILE}")
 @public
 def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
-    """Answer with the table as a file, or with a page that waits for it."""
+    """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
-        heard = _published(read, unit, cycle, number)
-        forms, waiting = masked(forms_of(read, heard)), render_template("public/report_coming.html", heard=heard)
-    made = file_of(forms, suffix)
-    return shared(made) if made else make_response(waiting, 202, {"Refresh": "3"})
+        round_ = _published(read, unit, cycle, number)
+        forms, waiting_page = masked(forms_of(read, round_)), render_template("public/report_coming.html", heard=round_)
+    response = file_of(forms, suffix)
+    return shared(response) if response else make_response(waiting_page, 202, {"Refresh": "3"})
 
 
 def _published(read: Reading, unit: str, cycle: str, number: int) -> seen.PublicRound:
-    heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-    if not heard.consultation.published_at:
+    round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+    if not round_.consultation.published_at:
         abort(404)
-    return heard
+    return round_

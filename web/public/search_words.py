@@ -9,7 +9,7 @@ from engine import fold, sought_words
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.organization.structure.abbreviations import in_full
 
-# The kind of a place is dropped, except where it tells one kind of office from another.
+# The word for the kind of place is dropped, except where it distinguishes one kind of office from another.
 _KIND_OF_PLACE: Final = re.compile(
     r"((?:บริหารส่วน|เทศบาล|สาธารณสุข|สำนักงาน)(?:ตำบล|อำเภอ|จังหวัด))|ตำบล|อำเภอ|จังหวัด|หมู่(?=บ้าน)|(?<![ก-๎])[ตอจ]\."
 )

@@ -12,14 +12,22 @@ from workflows.plans.content.objects.tree import Content
 
 def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -> Topic | None:
     """Return a topic, one item or the results of a search. Return None for the table of contents."""
-    outline, asked = outline_of(session, content), request.args
-    if sought := asked.get("q", "").strip():
-        title = _("“%(words)s” in the draft", words=sought) if is_draft else _("“%(words)s” in the plan", words=sought)
-        return Topic("", title, outline.found(sought))
-    if uid := asked.get("about"):
+    outline, arguments = outline_of(session, content), request.args
+    if search_text := arguments.get("q", "").strip():
+        title = (
+            _("“%(words)s” in the draft", words=search_text)
+            if is_draft
+            else _("“%(words)s” in the plan", words=search_text)
+        )
+        return Topic("", title, outline.found(search_text))
+    if uid := arguments.get("about"):
         entries = outline.within(content, uid) if uid in content.items else abort(404)
-        chosen = [one for one in entries if one.uid == uid and one.view and one.view.block.id == asked.get("block")]
+        chosen = [
+            entry
+            for entry in entries
+            if entry.uid == uid and entry.view and entry.view.block.id == arguments.get("block")
+        ]
         return Topic(uid, entries[0].text, chosen or entries)
-    if key := asked.get("topic"):
-        return next((one for one in (*outline.topics, *outline.chapters) if one.key == key), None) or abort(404)
+    if key := arguments.get("topic"):
+        return next((topic for topic in (*outline.topics, *outline.chapters) if topic.key == key), None) or abort(404)
     return None

@@ -1,4 +1,4 @@
-"""Where a plan stands: the choice of a province, its lasting address, each of its years and rounds."""
+"""The public pages that list the provinces and show the status of each one's plans and rounds."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ from workflows.plans.states import DocumentState, is_action_key
 @blueprint.get("/", strict_slashes=False)
 @public
 def index() -> AnyResponse:
-    """Offer all provinces and clusters; first those that take opinions now. One served unit needs no choice."""
+    """List all provinces and clusters, starting with those that are open for opinions.
+
+    An installation that serves only one unit redirects to that unit.
+    """
     with reading() as read:
         if unit := own_unit():
             return redirect(url_for("public.status", unit=unit))
@@ -46,60 +49,62 @@ def guide() -> Response:
 @blueprint.get("/<unit>", strict_slashes=False)
 @public
 def status(unit: str) -> Response:
-    """Say where the plan stands that takes opinions, else the newest."""
+    """Show the status of the plan that is open for opinions, or else of the newest plan."""
     return _standing(unit, None)
 
 
 @blueprint.get(PLAN, strict_slashes=False)
 @public
 def year(unit: str, cycle: str) -> Response:
-    """Say where the plan of one year stands, or show an announced action plan."""
+    """Show the status of one year's plan, or an announced action plan."""
     return action_plan_page(unit, cycle) if is_action_key(cycle) else _standing(unit, cycle)
 
 
 @blueprint.get(ROUND, strict_slashes=False)
 @public
 def hearing(unit: str, cycle: str, number: int) -> Response:
-    """Lead to all that there is of one round."""
+    """Show the overview of one round, with links to its pages."""
     with reading() as read:
-        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        told = {"totals": tally(read.session, heard), "skips": seen.skips_of(read.session, heard.document)}
-        return shared(render_template("public/hearing.html", heard=heard, **told))
+        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        context = {"totals": tally(read.session, round_), "skips": seen.skips_of(read.session, round_.document)}
+        return shared(render_template("public/hearing.html", heard=round_, **context))
 
 
 @blueprint.get(f"{ROUND}/forum")
 @public
 def forum(unit: str, cycle: str, number: int) -> Response:
-    """Say when and where people meet, and how to take part."""
+    """Show when and where the forum meets, and how to take part."""
     with reading() as read:
-        heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        found = seen.find_forum(read, heard)
-        return shared(render_template("public/forum.html", heard=heard, forum=found, words=labels))
+        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        meeting = seen.find_forum(read, round_)
+        return shared(render_template("public/forum.html", heard=round_, forum=meeting, words=labels))
 
 
 def _standing(code: str, cycle: str | None) -> Response:
     with reading() as read:
         session, unit = read.session, seen.public_unit(read.session, code)
         plan = seen.find_plan(session, unit, cycle, now=read.now)
-        heard = plan.current_round if plan else None
-        draft = seen.find_draft(session, heard) if heard and heard.is_open else None
+        round_ = plan.current_round if plan else None
+        draft = seen.find_draft(session, round_) if round_ and round_.is_open else None
         years = seen.plans_of(session, unit)
-        announced = next((key for key, one in years.items() if one.state == DocumentState.ANNOUNCED), None)
-        shown = plan.at["cycle"] if plan else None
-        in_force = seen.find_plan(session, unit, announced, now=read.now) if announced not in {None, shown} else None
+        announced = next((key for key, document in years.items() if document.state == DocumentState.ANNOUNCED), None)
+        shown_cycle = plan.at["cycle"] if plan else None
+        in_force = (
+            seen.find_plan(session, unit, announced, now=read.now) if announced not in {None, shown_cycle} else None
+        )
         page = render_template(
             "public/status.html",
             unit=unit,
             plan=plan,
             document=plan and plan.document,
-            heard=heard,
+            heard=round_,
             registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
             outline=draft and outline_of(read.session, draft),
-            totals=heard and tally(session, heard),
-            forum=heard and seen.find_forum(read, heard),
+            totals=round_ and tally(session, round_),
+            forum=round_ and seen.find_forum(read, round_),
             in_force=in_force,
             approved=approved_plan(session, plan) or approved_plan(session, in_force),
-            years={key: one for key, one in years.items() if key not in {shown, announced}},
+            years={key: document for key, document in years.items() if key not in {shown_cycle, announced}},
             delivery_years=released_years(session, unit.code),
             action_plans=announced_action_plans(session, unit.code),
             surveys=open_surveys(session, unit.code, read.now),

@@ -1,6 +1,6 @@
-"""The worker's part: whoever left an address is emailed about the answers, and about lost or restored effects.
+"""Emails the senders who left an address about the answers, and about lost or restored effects.
 
-Anybody can type a stranger's address, so a letter holds no word of a sender.
+Anybody can enter a stranger's address, so an email never contains text that the sender wrote.
 """
 
 from __future__ import annotations
@@ -32,16 +32,16 @@ from workflows.participation.opinions.rounds import round_of
 
 log = structlog.get_logger("web.public")
 _PURPOSE: Final = "contact for an opinion"
-_MOST_IN_DOUBT: Final = 3  # attempts at a letter that may have arrived each time
+_MOST_IN_DOUBT: Final = 3  # for an email that may or may not have been delivered
 
 
 def sealed_contact(settings: Settings, address: str, code: str) -> contacts.Sealed:
-    """Return an address with its receipt as they are kept; the spellings of one mailbox get one mark."""
+    """Encrypt an address with its receipt code. All spellings of one mailbox get the same keyed hash."""
     name, _at, domain = address.rpartition("@")
     name = name.partition("+")[0]
     mailbox = f"{_PURPOSE}:{name.replace('.', '') if domain == 'gmail.com' else name}@{domain}"
-    mark = hmac.digest(settings.secret_key.encode(), mailbox.encode(), "sha256")[:16].hex()
-    return contacts.Sealed(sealer_of(settings).seal(f"{address} {code}", purpose=_PURPOSE), mark)
+    mailbox_hash = hmac.digest(settings.secret_key.encode(), mailbox.encode(), "sha256")[:16].hex()
+    return contacts.Sealed(sealer_of(settings).seal(f"{address} {code}", purpose=_PURPOSE), mailbox_hash)
 
 
 class Teller(Runner):
@@ -64,17 +64,17 @@ class Teller(Runner):
             self._start(lambda: log.info("senders_told", count=self.tell()))
 
     def tell(self) -> int:
-        """Send what is due for as long as the mail server answers; returns how many letters it took."""
-        told = 0
+        """Send the due emails while the mail server responds, and return how many it accepted."""
+        sent_count = 0
         while not self._stopping.is_set():
             with self._engine.unit_of_work() as uow:
                 due = contacts.take(uow.session, uow.now, lease=2 * LONGEST_HAND_IN)
             if due is None:
                 break
             try:
-                letter = self._letter(due)
-                with connected(self._settings.mail_server) as line:
-                    line.hand_in(letter)
+                message = self._letter(due)
+                with connected(self._settings.mail_server) as connection:
+                    connection.hand_in(message)
             except MailUnavailable as error:
                 self._settle(due, error.reason, is_final=error.over_letter and due.attempt >= _MOST_IN_DOUBT)
                 break
@@ -84,35 +84,37 @@ class Teller(Runner):
                 self._settle(due, "other_key", is_final=False)
             else:
                 self._settle(due, "", is_final=True)
-                told += 1
-        return told
+                sent_count += 1
+        return sent_count
 
-    def _settle(self, due: contacts.Due, trouble: str, *, is_final: bool) -> None:
-        if trouble:
-            log.warning("sender_not_told", round=due.round_id, reason=trouble, final=is_final)
+    def _settle(self, due: contacts.Due, failure_reason: str, *, is_final: bool) -> None:
+        if failure_reason:
+            log.warning("sender_not_told", round=due.round_id, reason=failure_reason, final=is_final)
         pause = DEFAULT_BACKOFF.after(due.attempt)
         with self._engine.unit_of_work() as uow:
             contacts.settle(uow.session, due, again=None if is_final else uow.now + pause, now=uow.now)
 
     def _letter(self, due: contacts.Due) -> EmailMessage:
         settings, sealer = self._settings, sealer_of(self._settings)
-        opened = [(sealer.unseal(sealed, purpose=_PURPOSE).split(), is_in) for sealed, is_in in due.contacts]
-        (receiver, _code), _is_in = opened[0]
-        codes = [code for (address, code), is_in in opened if is_in and address == receiver]
-        pages = self._pages().test_request_context(base_url=settings.site_url)
-        with pages, force_locale("th"), self._engine.reading() as read:
-            heard = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
-            subject = _("The answers to opinions on %(plan)s are published", plan=heard.document.title)
+        decrypted = [
+            (sealer.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
+        ]
+        (receiver, _code), _is_admitted = decrypted[0]
+        codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]
+        request_context = self._pages().test_request_context(base_url=settings.site_url)
+        with request_context, force_locale("th"), self._engine.reading() as read:
+            round_ = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
+            subject = _("The answers to opinions on %(plan)s are published", plan=round_.document.title)
             message_id = f"answers.{due.round_id}.{due.mailbox}"
             if due.changed_at:
-                subject = _("%(plan)s has changed on a point that you raised", plan=heard.document.title)
+                subject = _("%(plan)s has changed on a point that you raised", plan=round_.document.title)
                 message_id += f".{due.changed_at.timestamp():.0f}"
             lines = [
                 subject,
                 *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
                 _("Do not forward this email: whoever has its links can withdraw your opinion."),
                 f"{_('Look up your answer with your receipt code')}\n{full_address(url_for('public.find_receipt'))}",
-                f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **heard.at))}",
+                f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **round_.at))}",
                 _("This address was given with an opinion. If that was not you, there is nothing to do."),
                 _(
                     "We email you the answer and delete the address %(days)s days later. If your opinion is accepted, "
@@ -121,7 +123,11 @@ class Teller(Runner):
                 ),
             ]
             return write(
-                sender=settings.mail_from, name=heard.unit.name_th, receivers=[receiver], subject=subject,
-                text="\n\n".join(lines), message_id=message_id,
+                sender=settings.mail_from,
+                name=round_.unit.name_th,
+                receivers=[receiver],
+                subject=subject,
+                text="\n\n".join(lines),
+                message_id=message_id,
                 headers={"Auto-Submitted": "auto-generated"},
-            )  # fmt: skip
+            )

@@ -39,38 +39,38 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         notes = ItemForm(meeting, item_id)
-        matter = matters_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
-        form = forms.ResolutionForm(read, meeting, matter) if matter else None
+        pending_item = matters_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
+        form = forms.ResolutionForm(read, meeting, pending_item) if pending_item else None
         if request.method != "POST":
-            return _page(read, meeting, notes, matter, form)
+            return _page(read, meeting, notes, pending_item, form)
         writable_frame(meeting.unit)
         answers = form.submit() if form and notes.resolves else None
     is_valid = notes.validate() and not (form and form.bound.errors)
-    if is_valid and (done := notes.submit(lambda uow: _save(uow, notes, matter, answers))):
-        if done.result:
+    if is_valid and (submission := notes.submit(lambda uow: _save(uow, notes, pending_item, answers))):
+        if submission.result:
             return saved(meeting_id, _("The resolution is recorded."))
         no_quorum = _("The recusals are saved. Without a quorum, nothing is resolved.")
         flash(no_quorum if notes.resolves else _("The meeting is saved."), "done")
         return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
     with reading() as read:
-        page = _page(read, read.session.get_one(Meeting, meeting_id), notes, matter, form)
+        page = _page(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)
     return page, notes.status if notes.errors else 422
 
 
-def _save(uow: UnitOfWork, notes: ItemForm, matter: Matter | None, answers: dict[str, object] | None) -> bool:
-    """Save the notes, do what the pressed button asks, and tell whether that resolved the item."""
+def _save(uow: UnitOfWork, notes: ItemForm, pending_item: Matter | None, answers: dict[str, object] | None) -> bool:
+    """Save the notes, run the action of the pressed button, and return whether the item was resolved."""
     meeting_id, item_id = notes.record.id, notes.item_id
     save_notes(uow, meeting_id, item_id, notes.notes(), seen=notes.seen)
     if notes.resolves:
-        if matter is None or answers is None:
+        if pending_item is None or answers is None:
             raise NotWaiting
         meeting = uow.session.get_one(Meeting, meeting_id)
-        found = item_of(meeting, item_id)
-        if not meeting.quorum(found).is_met:
+        agenda_item = item_of(meeting, item_id)
+        if not meeting.quorum(agenda_item).is_met:
             return False
-        if matter.task:
-            ensure_told(uow, matter.task, read_shown(found.shown), notes.newer or "")
-            drop_draft(uow.session, matter.task.id)
+        if pending_item.task:
+            ensure_told(uow, pending_item.task, read_shown(agenda_item.shown), notes.newer or "")
+            drop_draft(uow.session, pending_item.task.id)
         resolve(uow, meeting_id, item_id, answers, notes.votes())
     elif notes.refresh:
         present_current(uow, meeting_id, item_id)
@@ -82,8 +82,8 @@ def _save(uow: UnitOfWork, notes: ItemForm, matter: Matter | None, answers: dict
 def _page(
     read: Reading, meeting: Meeting, notes: ItemForm, matter: Matter | None, form: forms.ResolutionForm | None
 ) -> str:
-    found = item_of(meeting, notes.item_id)
-    task, shown = matter.task if matter else None, read_shown(found.shown)
+    agenda_item = item_of(meeting, notes.item_id)
+    task, presented_editions = matter.task if matter else None, read_shown(agenda_item.shown)
     recorder = ""
     if task and matter and matter.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}
@@ -92,15 +92,15 @@ def _page(
         "item",
         meeting.unit,
         meeting=meeting,
-        item=found,
+        item=agenda_item,
         notes=notes,
         is_due=meeting.day <= day_of(read.now),
         form=form,
-        shown=shown,
+        shown=presented_editions,
         is_open=meeting.stage in OPEN,
         in_session=waiting_of(read, MEETING, [meeting])[0].at(HOLD) is not None,
         version=version_of(read, matter) if matter else None,
-        newer=newer_beside(read, task, shown) if task else None,
+        newer=newer_beside(read, task, presented_editions) if task else None,
         recorder=recorder,
         switch_to=position_for(read, present_user(), task) if recorder else None,
         url=_url(matter) if matter else "",

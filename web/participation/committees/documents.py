@@ -50,15 +50,15 @@ def pack(meeting_id: int) -> Response:
     """Download the latest pack."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        found = readable_pack(read.session, meeting, current_access(ParticipationAccess)) or abort(404)
+        stored_pack = readable_pack(read.session, meeting, current_access(ParticipationAccess)) or abort(404)
         name = f"เอกสารประกอบการประชุม ครั้งที่ {meeting.number.replace('/', '-')}.pdf"
-        return download(found.body, name, "application/pdf", ascii_name="meeting-pack.pdf")
+        return download(stored_pack.body, name, "application/pdf", ascii_name="meeting-pack.pdf")
 
 
 @signed_in
 @background
 def progress(meeting_id: int) -> str:
-    """Show how far the pack is."""
+    """Show the progress of the job that builds the pack."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         return render_template("committees/_pack.html", meeting=meeting, **pack_state(read, meeting))

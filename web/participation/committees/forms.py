@@ -51,16 +51,16 @@ from workflows.participation.stakeholders.office_holders import REPRESENTATIVE
 
 def closing_time() -> dt.time | None:
     """Return the closing time, typed as 12:30 or ๑๒.๓๐ น., or None if it is empty."""
-    if not (typed := request.form.get("ends", "").strip()):
+    if not (text := request.form.get("ends", "").strip()):
         return None
-    if found := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", typed):
+    if match := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", text):
         with suppress(ValueError):
-            return dt.time(int(found[1]), int(found[2]))
+            return dt.time(int(match[1]), int(match[2]))
     raise InvalidClosingTime(field="ends")
 
 
 class ScheduleFields(Form):
-    """When and where a committee meets."""
+    """The fields for the time and place of a meeting."""
 
     name_prefix = "v:"
 
@@ -164,14 +164,14 @@ class ResolutionForm:
 
     def submit(self) -> dict[str, object] | None:
         """Return the valid answers, or None after marking the errors. Unusual answers need a confirmation."""
-        typed = request.form.to_dict(flat=False)
+        form_data = request.form.to_dict(flat=False)
         for key, value in self._supplied.items():
             if isinstance(value, dt.date):
                 parts = {"day": value.day, "month": value.month, "year": to_buddhist_year(value.year)}
-                typed |= {f"v:{key}:{part}": [str(one)] for part, one in parts.items()}
+                form_data |= {f"v:{key}:{part}": [str(number)] for part, number in parts.items()}
             elif key != "meeting_time":
-                typed[f"v:{key}"] = [str(value)]
-        self.bound, questions = read_answers(self._form, self._variables, typed)
+                form_data[f"v:{key}"] = [str(value)]
+        self.bound, questions = read_answers(self._form, self._variables, form_data)
         if questions.are_open:
             raise OpenQuestions(self.bound, questions)
         return None if self.bound.errors else {"outcome": request.form.get("v:outcome"), **self.bound.values}

@@ -1,4 +1,4 @@
-"""Prepares what the pages of a meeting and of its tasks show."""
+"""Helpers that render a meeting's pages and the panels on its tasks."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def saved(meeting_id: int, message: str = "") -> Response:
 
 
 def install_panels(panels: Panels) -> None:
-    """Show a meeting on the pages of its own tasks, and of those that it resolves."""
+    """Add a meeting's panels to its own tasks and to the tasks that it resolves."""
     panels.contribute(resolution_slots, order=1, details=["about"])
     panels.contribute(_slots, order=10, details=[])
 
@@ -49,5 +49,5 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         "is_own_work": is_own_work,
         "is_held": bool(meeting.chair),
     }
-    counts = {"total": len(meeting.items), "resolved": sum(bool(one.outcome) for one in meeting.items)}
+    counts = {"total": len(meeting.items), "resolved": sum(bool(item.outcome) for item in meeting.items)}
     return Contribution("committees/slots/meeting.html", {**context, **counts})

@@ -1,4 +1,4 @@
-"""Leads from a resolution task to its agenda item, or to the page that puts it on an agenda."""
+"""Links a resolution task to its agenda item, or to the page that puts it on an agenda."""
 
 from __future__ import annotations
 

@@ -26,10 +26,10 @@ def seats(unit: str) -> ResponseReturnValue:
     with reading() as read:
         offices = {entry.code: entry.name for entry in stakeholders(read.session, unit, read.now)}
         committee = read.session.get(Committee, unit)
-        held = held_seats(read.session, committee, day_of(read.now)) if committee else []
+        current_seats = held_seats(read.session, committee, day_of(read.now)) if committee else []
         posts = [] if committee else posts_at(read.session, unit, read.now)
         form = SeatsForm(unit, committee, offices, [post.title for post in posts if post.is_ex_officio])
     if not form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules(), seen=form.seen)):
-        return render("seats", unit, form=form, held=held), form.status
+        return render("seats", unit, form=form, held=current_seats), form.status
     flash(_("The committee is saved. Seats: %(count)s.", count=len(form.listed_seats())), "done")
     return redirect(url_for("committees.index", unit=unit), 303)

@@ -37,7 +37,7 @@ _VOTES: Final = range(MAX_SEATS + 1)
 
 
 class AttendanceForm(EditForm[Meeting]):
-    """Who attends, in person or through a representative."""
+    """The form that records who attends, in person or through a representative."""
 
     merges = False  # The quorum and the chair depend on the whole list.
 
@@ -82,7 +82,7 @@ class AttendanceForm(EditForm[Meeting]):
 class ItemForm(EditForm[Meeting]):
     """The discussion, recusals and votes of one agenda item."""
 
-    merges = False  # A resolution rests on all of them.
+    merges = False  # A resolution depends on all of these fields.
 
     discussion = LongText(_l("Summary of the discussion"), limit=MAX_TEXT, required=False, height=3)
     recused = Checklist[int](_l("Committee member"), required=False, one_of=True)
@@ -131,7 +131,7 @@ class ItemForm(EditForm[Meeting]):
         return submission
 
     def notes(self) -> Notes:
-        """Return what the minutes say besides the resolution."""
+        """Return the item's notes for the minutes."""
         return Notes(self.discussion, self.dissent, self.recused, self.chair)
 
     def votes(self) -> Votes | None:

@@ -40,7 +40,7 @@ for _view in (documents.notice, documents.minutes, documents.pack, documents.pro
 @blueprint.get(_UNIT)
 @signed_in
 def index(unit: str) -> str:
-    """List a unit's consultation and committee meetings, and the matters that wait for the committee."""
+    """List a unit's consultation and committee meetings, and the items that await the committee."""
     unit_frame(unit)
     with reading() as read:
         page = offset_page("page", count_meetings(read.session, unit))
@@ -52,7 +52,7 @@ def index(unit: str) -> str:
 @blueprint.route(f"{_UNIT}/new", methods=_BOTH)
 @signed_in
 def new(unit: str) -> tuple[str, int] | Response:
-    """Plan a meeting with the waiting matters as its agenda."""
+    """Plan a meeting with the selected pending items as its agenda."""
     writable_frame(unit)
     with reading() as read:
         form = forms.NewMeetingForm(read, unit)
@@ -76,21 +76,25 @@ def show(meeting_id: int) -> str:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         is_open = meeting.stage in OPEN
         block = waiting_block(read, MEETING, meeting)
-        keeps = current_access(ParticipationAccess).may_write(meeting.unit)
-        matters = matters_of(read, meeting) if is_open else {}
-        listed = {one.source for one in meeting.items}
+        may_edit = current_access(ParticipationAccess).may_write(meeting.unit)
+        pending_items = matters_of(read, meeting) if is_open else {}
+        agenda_keys = {item.source for item in meeting.items}
         return render(
             "show",
             meeting.unit,
             meeting=meeting,
             is_open=is_open,
             is_due=meeting.day <= day_of(read.now),
-            versions={key: version_of(read, one) for key, one in matters.items()},
-            waiting=[one for one in waiting(read, meeting.unit) if one.key not in listed] if is_open else [],
+            versions={key: version_of(read, pending_item) for key, pending_item in pending_items.items()},
+            waiting=[
+                pending_item for pending_item in waiting(read, meeting.unit) if pending_item.key not in agenda_keys
+            ]
+            if is_open
+            else [],
             block=block,
-            may_call=keeps and block.case.offers(CALL, present_user().actor),
-            may_record=keeps and block.case.at(HOLD) is not None,
-            may_close=keeps and block.case.offers(HOLD, present_user().actor),
+            may_call=may_edit and block.case.offers(CALL, present_user().actor),
+            may_record=may_edit and block.case.at(HOLD) is not None,
+            may_close=may_edit and block.case.offers(HOLD, present_user().actor),
             ends=meeting.ends or _time_in_session(meeting, read.now),
             **documents.pack_state(read, meeting),
         )

@@ -57,22 +57,24 @@ class PackMaker(PackJob):
         return save
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
-        today, matters = day_of(read.now), matters_of(read, meeting)
+        today, pending_items = day_of(read.now), matters_of(read, meeting)
         minutes_format = current_format(read.session, meeting)
         style = minutes_format.style or Style()
         for item in meeting.items:
-            matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
-            blocks = [*introduction(item, minutes_format)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
+            pending_item, title = pending_items.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
+            blocks = [*introduction(item, minutes_format)] if pending_item else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
-            yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else (), style)
+            yield Section(
+                f"{title} {item.title}", cover, self._documents(read, item, pending_item) if pending_item else (), style
+            )
 
-    def _documents(self, read: Reading, item: Item, matter: Matter) -> list[Enclosure]:
-        if version_of(read, matter) != item.shown:
+    def _documents(self, read: Reading, item: Item, pending_item: Matter) -> list[Enclosure]:
+        if version_of(read, pending_item) != item.shown:
             raise ItemChanged
-        if matter.scope:
-            report = evaluation_report(load(read, matter.scope, latest=bool(matter.task)), day_of(read.now))
-        elif matter.change:
-            report = request_report(read, matter.change.id, BudgetAccess(frozenset(), system=True))
+        if pending_item.scope:
+            report = evaluation_report(load(read, pending_item.scope, latest=bool(pending_item.task)), day_of(read.now))
+        elif pending_item.change:
+            report = request_report(read, pending_item.change.id, BudgetAccess(frozenset(), system=True))
         else:
             store, site = file_store(self._settings), self._settings.site_on_paper
             return [*edition_documents(read.session, item, store, site=site, now=read.now)]

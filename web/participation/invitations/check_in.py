@@ -46,23 +46,23 @@ def arrive(unit: str, round_id: int) -> Response:
     return _arrive(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
 
 
-def _arrive(unit: str, round_id: int, typed: str) -> Response:
-    code, chosen = scanned_code(typed), int_cursor("invitation", request.form)
-    if not (code or chosen):
+def _arrive(unit: str, round_id: int, text: str) -> Response:
+    code, invitation_id = scanned_code(text), int_cursor("invitation", request.form)
+    if not (code or invitation_id):
         with reading() as read:
             meeting = _open(read, unit, round_id)
-            return _desk(read, meeting, matches=queries.invitees(read.session, round_id, typed))
+            return _desk(read, meeting, matches=queries.invitees(read.session, round_id, text))
 
-    def act(uow: UnitOfWork) -> Response:
+    def record_arrival(uow: UnitOfWork) -> Response:
         meeting = open_meeting(uow, unit, round_id)
         if code:
-            done = check_in.scan(uow, meeting.round, code, composition().settings.secret_key)
+            result = check_in.scan(uow, meeting.round, code, composition().settings.secret_key)
         else:
-            done = check_in.mark(uow, meeting.round, chosen or 0, request.form.get("presence", ""))
+            result = check_in.mark(uow, meeting.round, invitation_id or 0, request.form.get("presence", ""))
         uow.session.flush()
-        return _desk(uow, meeting, done=done)
+        return _desk(uow, meeting, done=result)
 
-    return transact(act)
+    return transact(record_arrival)
 
 
 @blueprint.post(f"{MEETING}/walk-ins")
@@ -72,7 +72,7 @@ def walk_in(unit: str, round_id: int) -> Response:
     if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
         return _arrive(unit, round_id, code)
 
-    def act(uow: UnitOfWork) -> str:
+    def save_walk_in(uow: UnitOfWork) -> str:
         round_, form = open_meeting(uow, unit, round_id).round, request.form
         if removed := int_cursor("remove", form):
             check_in.remove_walk_in(uow, round_, removed)
@@ -80,7 +80,7 @@ def walk_in(unit: str, round_id: int) -> Response:
         check_in.add_walk_in(uow, round_, form.get("name", ""), form.get("sector", ""))
         return str(_("Checked in"))
 
-    flash(transact(act), "done")
+    flash(transact(save_walk_in), "done")
     return redirect(url_for("invitations.door", unit=unit, round_id=round_id), 303)
 
 
@@ -98,16 +98,16 @@ def tick_list(unit: str, round_id: int) -> str:
 @signed_in
 def save_list(unit: str, round_id: int) -> Response:
     """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
-    sent = ((name, value) for name, value in request.form.items() if value != "unchanged")
-    changes = {int(found[1]): value for name, value in sent if (found := _TICK.fullmatch(name))}
+    changed_fields = ((name, value) for name, value in request.form.items() if value != "unchanged")
+    changes = {int(match[1]): value for name, value in changed_fields if (match := _TICK.fullmatch(name))}
     numbers = request.form.get("numbers", "")
     shown = None
     if "shown" in request.form:
         shown = {int(number): presence for number, presence in _SHOWN.findall(request.form["shown"])}
-    kept = transact(
+    conflicts = transact(
         lambda uow: check_in.mark_many(uow, open_meeting(uow, unit, round_id).round, changes, numbers, shown)
     )
-    for invitee in kept:
+    for invitee in conflicts:
         message = _(
             "%(name)s: somebody else has recorded “%(theirs)s” in the meantime, so “%(mine)s” was not saved.",
             name=invitee.invitation.name,

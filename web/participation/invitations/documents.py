@@ -22,7 +22,7 @@ _NOTICE: Final = (LetterKind.INVITATION, LetterKind.AGENDA, LetterKind.INVITED)
 
 @dataclass(frozen=True, slots=True)
 class MeetingDocuments:
-    """What the user may read of a meeting. `task` is set if the user can record its minutes now."""
+    """The documents of a meeting that the user may read. `task` is set if the user can record its minutes now."""
 
     notice: list[Row]
     minutes: Row | None

@@ -37,13 +37,19 @@ _TO_WRITE_IN = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 @blueprint.get(f"{MEETING}/letters.pdf")
 @signed_in
 def letters(unit: str, round_id: int) -> Response:
-    """Print the letters of all invitees whose link works, or that of one `invitation`."""
-    settings, chosen = composition().settings, int_cursor("invitation")
+    """Print the letters of all invitees whose link works, or the letter of one `invitation`."""
+    settings, invitation_id = composition().settings, int_cursor("invitation")
     with reading() as read:
         meeting = open_meeting(read, unit, round_id)
-        found = [get_invitee(read.session, round_id, chosen)] if chosen else invitees(read.session, round_id)
-        found = offset_page("page", len(found), size=LETTERS_PER_FILE).slice(found)
-        recipients = [Recipient(one.invitation.name, address_of(one)) for one in found if one.link.is_valid(read.now)]
+        selected = (
+            [get_invitee(read.session, round_id, invitation_id)] if invitation_id else invitees(read.session, round_id)
+        )
+        selected = offset_page("page", len(selected), size=LETTERS_PER_FILE).slice(selected)
+        recipients = [
+            Recipient(invitee.invitation.name, address_of(invitee))
+            for invitee in selected
+            if invitee.link.is_valid(read.now)
+        ]
         if not recipients:
             flash(_("The link and its QR code no longer work."), "late")
             return redirect(meeting.url("show"), 303)
@@ -56,12 +62,12 @@ def letters(unit: str, round_id: int) -> Response:
 @blueprint.get(f"{MEETING}/sign-in-list")
 @signed_in
 def sign_in_list(unit: str, round_id: int) -> Response:
-    """Print the list that people sign at the door. It lies open to all, so it has no codes."""
+    """Print the list that people sign on arrival. Everyone can see it, so it has no codes."""
     with reading() as read:
         meeting = open_meeting(read, unit, round_id)
         rows: list[list[Value]] = [
-            [number, one.invitation.name, one.representative or _TO_WRITE_IN, _TO_WRITE_IN]
-            for number, one in enumerate(invitees(read.session, round_id), 1)
+            [number, invitee.invitation.name, invitee.representative or _TO_WRITE_IN, _TO_WRITE_IN]
+            for number, invitee in enumerate(invitees(read.session, round_id), 1)
         ]
         columns = [Column("ที่", 4), Column("หน่วยงาน", 26), Column("ชื่อผู้แทน (ถ้ามี)", 17), Column("ลายมือชื่อ", 14)]
         spare = Grid(columns, [[number, *[_TO_WRITE_IN] * 3] for number in range(1, 21)])
@@ -88,6 +94,6 @@ def report(unit: str, round_id: int) -> Response:
 
 
 def _report(read: Reading, meeting: Meeting, title: str, blocks: Sequence[Block]) -> Report:
-    held = meeting.round.consultation
-    subtitle = f"{meeting.round.document.title}\n{day_words(held.held_on or held.meeting_date)}"
+    consultation = meeting.round.consultation
+    subtitle = f"{meeting.round.document.title}\n{day_words(consultation.held_on or consultation.meeting_date)}"
     return Report(title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks)

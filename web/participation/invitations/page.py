@@ -1,4 +1,4 @@
-"""What the invitation pages share: the meeting of a URL, personal addresses and the chart."""
+"""Helpers for the invitation pages, which load a meeting, build personal URLs and draw the chart."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ class Meeting:
     frame: UnitFrame
     round: Round
 
-    def url(self, page: str, /, **more: Any) -> str:
+    def url(self, page: str, /, **parameters: Any) -> str:
         """Return the URL of one of the meeting's pages."""
-        return url_for(f"invitations.{page}", unit=self.frame.unit, round_id=self.round.id, **more)
+        return url_for(f"invitations.{page}", unit=self.frame.unit, round_id=self.round.id, **parameters)
 
     def render(self, template: str, **context: object) -> str:
         """Render one of the meeting's pages."""
@@ -44,12 +44,12 @@ class Meeting:
 
 
 def open_meeting(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> Meeting:
-    """Return the meeting of a URL, by default only to those who keep its records."""
+    """Return the meeting of a URL. By default, the user must be allowed to edit its records."""
     return Meeting(writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id))
 
 
 def sends_email(settings: Settings) -> bool:
-    """Tell whether the installation can email links that work."""
+    """Return whether the installation can send email and serves the public site to which the links lead."""
     return has_mail(settings) and settings.public_site
 
 
@@ -63,11 +63,11 @@ def address_of(invitee: Invitee) -> str:
 
 def chart_of(sectors: Mapping[str, Figures]) -> BarChart:
     """Draw each sector's share of invitees who came or, before anybody has, who replied."""
-    has_begun = any(one.came for one in sectors.values())
+    has_begun = any(counts.came for counts in sectors.values())
     bars = tuple(
-        Bar(str(labels.SECTORS[sector]), _percent(one.came if has_begun else one.replied, one.invited))
-        for sector, one in sectors.items()
-        if one.invited
+        Bar(str(labels.SECTORS[sector]), _percent(counts.came if has_begun else counts.replied, counts.invited))
+        for sector, counts in sectors.items()
+        if counts.invited
     )
     title = _("Share of invitees who came") if has_begun else _("Share of invitees who replied")
     return BarChart(title, bars, "%", _("Sector"))

@@ -1,4 +1,4 @@
-"""Brings late invitees and the check-in into the task that records the minutes."""
+"""Fills the form for the minutes with late invitees and the results of the check-in."""
 
 from __future__ import annotations
 
@@ -64,31 +64,33 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     round_ = _round_of(read, task)
     if round_ is None or not (invited := invitees(read.session, round_.id)):
         return {}
-    sent = request.form.to_dict(flat=False) if has_request_context() else {}
-    rows = [attendance_row(one.invitation) for one in invited]
-    for index, (row, one) in enumerate(zip(rows, invited, strict=True)):
-        if one.representative and sent.get(_status(index)) in (None, [Presence.REPRESENTED]):
-            row["representative"] = one.representative  # the minutes keep only the names of those who came
-    news: dict[str, object] = {"invited": rows}
-    if _status(0) not in sent:
-        return news
+    form_data = request.form.to_dict(flat=False) if has_request_context() else {}
+    rows = [attendance_row(invitee.invitation) for invitee in invited]
+    for index, (row, invitee) in enumerate(zip(rows, invited, strict=True)):
+        if invitee.representative and form_data.get(_status(index)) in (None, [Presence.REPRESENTED]):
+            row["representative"] = invitee.representative  # the minutes keep only the names of those who came
+    variables: dict[str, object] = {"invited": rows}
+    if _status(0) not in form_data:
+        return variables
     differing = [
-        one.invitation.name
-        for one, (name, presence) in zip(invited, _statuses(invited).items(), strict=False)
-        if sent.get(name) != presence
+        invitee.invitation.name
+        for invitee, (name, presence) in zip(invited, _statuses(invited).items(), strict=False)
+        if form_data.get(name) != presence
     ]
-    listed = _uninvited(sent)
-    differing += [one.name for one in walk_ins(read.session, round_.id) if name_key(one.name) not in listed]
+    listed_names = _uninvited(form_data)
+    differing += [
+        walk_in.name for walk_in in walk_ins(read.session, round_.id) if name_key(walk_in.name) not in listed_names
+    ]
     if differing:
-        say = _(
+        message = _(
             "The attendance differs from the check-in for: %(names)s. Is this form correct?",
             names=shortened(", ".join(differing), 400),
         )
-        news[QUESTIONS] = [question("summary", say)]
-    return news
+        variables[QUESTIONS] = [question("summary", message)]
+    return variables
 
 
-def _checked_in(read: Reading, task: Task, typed: Typed) -> Typed:
+def _checked_in(read: Reading, task: Task, draft: Typed) -> Typed:
     """Return the inputs that the check-in fills. An arrival replaces "absent" in an earlier draft, and nothing else."""
     round_ = _round_of(read, task)
     if round_ is None:
@@ -97,33 +99,37 @@ def _checked_in(read: Reading, task: Task, typed: Typed) -> Typed:
     inputs = {
         name: presence
         for name, presence in _statuses(invited).items()
-        if set(typed.get(name, ())) <= {"", Presence.ABSENT}
+        if set(draft.get(name, ())) <= {"", Presence.ABSENT}
     }
-    if not any(typed.get("v:held_on:day", ())) and (day := check_in_day(invited)):
+    if not any(draft.get("v:held_on:day", ())) and (day := check_in_day(invited)):
         parts = {"day": day.day, "month": day.month, "year": to_buddhist_year(day.year)}
         inputs |= {f"v:held_on:{part}": [str(number)] for part, number in parts.items()}
     is_as_planned = (check_in_day(invited) or day_of(read.now)) == round_.consultation.meeting_date
     start = time_of_day(mapping(task.variables.get("meeting")), "time")
-    if start and is_as_planned and not any(typed.get(_START, ())):
+    if start and is_as_planned and not any(draft.get(_START, ())):
         inputs[_START] = [f"{start:%H:%M}"]
-    listed = _uninvited(typed)
-    rows = [row for row in typed.get(_ROWS, ()) if any(typed.get(_cell(row, "name"), ()))]
-    free = (f"n{number}" for number in count() if f"n{number}" not in rows)
-    for one in walk_ins(read.session, round_.id):
-        if name_key(one.name) not in listed:
-            rows.append(row := next(free))
-            inputs |= {_ROWS: rows, _cell(row, "name"): [one.name], _cell(row, "sector"): [one.sector]}
+    listed_names = _uninvited(draft)
+    rows = [row for row in draft.get(_ROWS, ()) if any(draft.get(_cell(row, "name"), ()))]
+    unused_row_ids = (f"n{number}" for number in count() if f"n{number}" not in rows)
+    for walk_in in walk_ins(read.session, round_.id):
+        if name_key(walk_in.name) not in listed_names:
+            rows.append(row := next(unused_row_ids))
+            inputs |= {_ROWS: rows, _cell(row, "name"): [walk_in.name], _cell(row, "sector"): [walk_in.sector]}
     return inputs
 
 
 def _statuses(invited: Sequence[Invitee]) -> dict[str, list[str]]:
-    """Return each row's input. If nobody was checked in, the office did not use the check-in, and nothing is known."""
-    found = [one.participation.presence for one in invited]
-    return {_status(row): [how or Presence.ABSENT.value] for row, how in enumerate(found)} if any(found) else {}
+    """Return the presence input of each row, or nothing if the office did not check anybody in."""
+    presences = [invitee.participation.presence for invitee in invited]
+    return (
+        {_status(row): [presence or Presence.ABSENT.value] for row, presence in enumerate(presences)}
+        if any(presences)
+        else {}
+    )
 
 
-def _uninvited(typed: Typed) -> set[str]:
-    return {name_key(name) for row in typed.get(_ROWS, ()) for name in typed.get(_cell(row, "name"), ())}
+def _uninvited(draft: Typed) -> set[str]:
+    return {name_key(name) for row in draft.get(_ROWS, ()) for name in draft.get(_cell(row, "name"), ())}
 
 
 def _status(row: int) -> str:

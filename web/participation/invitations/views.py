@@ -1,4 +1,4 @@
-"""The page of a consultation meeting, and that of one invitee."""
+"""The pages of a consultation meeting and of each of its invitees."""
 
 from __future__ import annotations
 
@@ -45,20 +45,20 @@ def index(unit: str) -> Response:
 @blueprint.get(MEETING)
 @signed_in
 def show(unit: str, round_id: int) -> str:
-    """Show a meeting from its notice to its minutes. Only those who keep its records see the invitees."""
+    """Show a meeting from its notice to its minutes. Only users who may edit its records see the invitees."""
     with reading() as read:
         meeting, session = open_meeting(read, unit, round_id, to_write=False), read.session
-        found = queries.invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
+        matches = queries.invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
         if (reply := request.args.get("reply")) in {*labels.REPLIES, "none"}:
-            found = [one for one in found if (one.participation.reply or "none") == reply]
-        sectors, page = by_sector(session, meeting.round), offset_page("page", len(found))
+            matches = [match for match in matches if (match.participation.reply or "none") == reply]
+        sectors, page = by_sector(session, meeting.round), offset_page("page", len(matches))
         return meeting.render(
             "show",
             documents=documents_of(read, meeting.round),
             sectors=sectors,
             total=total_of(sectors.values()),
             shares=chart_of(sectors),
-            invitees=page.slice(found),
+            invitees=page.slice(matches),
             page=page,
             presences=queries.presences(session, meeting.round),
             is_open=queries.is_open(session, meeting.round),
@@ -71,12 +71,12 @@ def show(unit: str, round_id: int) -> str:
 def add(unit: str, round_id: int) -> Response:
     """Invite somebody who is not on the signed list."""
 
-    def act(uow: UnitOfWork) -> str:
+    def add_to_meeting(uow: UnitOfWork) -> str:
         meeting, form = open_meeting(uow, unit, round_id), request.form
         added = issuing.add_invitee(uow, meeting.round, form.get("name", ""), form.get("sector", ""))
         return meeting.url("invitee", invitation_id=added)
 
-    target = transact(act)
+    target = transact(add_to_meeting)
     flash(_("The invitee has been added. Send them their letter or link."), "done")
     return redirect(target, 303)
 
@@ -99,7 +99,7 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
         invited = queries.get_invitee(read.session, round_id, invitation_id)
         reply_form = ReplyForm(invited)
         email_form = EmailForm(invited)
-    own_page = meeting.url("invitee", invitation_id=invitation_id)
+    invitee_url = meeting.url("invitee", invitation_id=invitation_id)
 
     def round_in(uow: UnitOfWork) -> Round:
         return open_meeting(uow, unit, round_id).round
@@ -112,14 +112,14 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
 
     if action == "revoke":
         transact(lambda uow: issuing.revoke_link(uow, round_in(uow), invitation_id))
-        return _done(own_page, _("The link and its QR code no longer work."))
+        return _done(invitee_url, _("The link and its QR code no longer work."))
     if action == "reissue":
         transact(lambda uow: issuing.reissue_link(uow, round_in(uow), invitation_id))
-        return _done(own_page, _("The old link no longer works. Send the new letter or link to the invitee."))
+        return _done(invitee_url, _("The old link no longer works. Send the new letter or link to the invitee."))
     if action == "reply" and reply_form.submit(save_reply):
         return _done(meeting.url("show"), _("The reply to the invitation is saved."))
     if action == "email" and email_form.submit(send_link):
-        return _done(own_page, _("The email will be sent shortly."))
+        return _done(invitee_url, _("The email will be sent shortly."))
     with reading() as read:
         page = _invitee_page(read, open_meeting(read, unit, round_id), invited, reply_form, email_form)
     return page, (reply_form if action == "reply" else email_form).status

@@ -27,7 +27,7 @@ from workflows.plans.documents.official_letters.context import weekday_words, wh
 from workflows.plans.queries.letters import invitation_of
 
 log = structlog.get_logger("web.invitations")
-_MAX_UNCERTAIN: Final = 3  # attempts at an email that may have arrived each time
+_MAX_UNCERTAIN: Final = 3  # the attempts allowed for an email whose delivery is uncertain
 
 
 class InvitationMailer(Runner):
@@ -51,44 +51,49 @@ class InvitationMailer(Runner):
                 pass
 
     def _send_next(self) -> bool:
+        """Send one email, and return whether to continue with the next."""
         with self._engine.unit_of_work() as uow:
             lease = uow.now + 2 * LONGEST_HAND_IN
             invitee = lease_email(uow.session, uow.now, lease)
             if invitee is None or invitee.contact is None:
                 return False
-            key, attempt = invitee.invitation.id, invitee.contact.attempts
+            invitation_id, attempt = invitee.invitation.id, invitee.contact.attempts
             message = self._message(uow, invitee, invitee.contact.email.split(", "))
         reason, final, is_reachable = "", True, True
         try:
-            with connected(self._settings.mail_server) as line:
-                for refusal in line.hand_in(message).values():
-                    log.warning("invitee_address_refused", invitation=key, reason=refusal.code)
+            with connected(self._settings.mail_server) as connection:
+                for refusal in connection.hand_in(message).values():
+                    log.warning("invitee_address_refused", invitation=invitation_id, reason=refusal.code)
         except MailUnavailable as error:
             reason, final, is_reachable = error.reason, error.over_letter and attempt >= _MAX_UNCERTAIN, False
         except MailRefused as error:
             reason, final = error.code, error.final
         if reason:
-            log.warning("invitee_not_emailed", invitation=key, reason=reason, final=final)
+            log.warning("invitee_not_emailed", invitation=invitation_id, reason=reason, final=final)
         with self._engine.unit_of_work() as uow:
             retry = None if final else uow.now + DEFAULT_BACKOFF.after(attempt)
-            settle_email(uow.session, key, lease, sent=None if reason else uow.now, retry=retry)
+            settle_email(uow.session, invitation_id, lease, sent=None if reason else uow.now, retry=retry)
         return is_reachable
 
     def _message(self, uow: UnitOfWork, invitee: Invitee, receivers: list[str]) -> EmailMessage:
         round_ = as_public(uow.session, round_of(uow.session, invitee.invitation.consultation_id), now=uow.now)
-        held = round_.consultation
+        consultation = round_.consultation
         subject = _("Invitation to the consultation on the draft of %(plan)s", plan=round_.document.title)
-        time = invitation_of(uow, held).time
-        when = when_words(held.meeting_date, time) if time else weekday_words(held.meeting_date)
+        time = invitation_of(uow, consultation).time
+        when = when_words(consultation.meeting_date, time) if time else weekday_words(consultation.meeting_date)
         paragraphs = (
             _("To the invitee %(name)s", name=invitee.invitation.name),
-            f"{subject}\n{when}\n{held.place}",
+            f"{subject}\n{when}\n{consultation.place}",
             _("Open your personal link to reply, read the draft, comment and get your QR code for the door."),
             address_of(invitee),
             _("Share this link only with your representative. Whoever has it can reply and comment in your name."),
             round_.unit.name_th,
         )
         return write(
-            sender=self._settings.mail_from, name=round_.unit.name_th, receivers=receivers, subject=subject,
-            text="\n\n".join(paragraphs), headers={"Auto-Submitted": "auto-generated"},
-        )  # fmt: skip
+            sender=self._settings.mail_from,
+            name=round_.unit.name_th,
+            receivers=receivers,
+            subject=subject,
+            text="\n\n".join(paragraphs),
+            headers={"Auto-Submitted": "auto-generated"},
+        )

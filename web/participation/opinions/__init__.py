@@ -1,4 +1,4 @@
-"""The register of a round of consultation for those who work in it: lists, topics, answers, the report."""
+"""The staff pages of a consultation round's opinion register: lists, topics, answers and the report."""
 
 from __future__ import annotations
 

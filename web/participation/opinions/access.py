@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table of the opinion pages, which states each role's expected response at each route."""
 
 from __future__ import annotations
 
@@ -35,14 +35,17 @@ _DRAFTERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS, Thi
 
 
 def _lines(
-    who: Mapping[Thing, frozenset[str]], answer: Answer = Answer.YES, *, ends: Answer = Answer.YES
+    allowed_roles: Mapping[Thing, frozenset[str]], answer: Answer = Answer.YES, *, ends: Answer = Answer.YES
 ) -> tuple[Line, ...]:
-    """Return lines in which those who are let in get `answer`, and `ends` where the round has ended."""
-    said = (
-        replace(one, answers={answer if was is Answer.YES else was: named for was, named in one.answers.items()})
-        for one in written_lines(who, *PLANS, ends=ends)
+    """Return access rules in which the allowed roles get `answer`, or `ends` if the round has ended."""
+    rules = (
+        replace(
+            rule,
+            answers={answer if original is Answer.YES else original: roles for original, roles in rule.answers.items()},
+        )
+        for rule in written_lines(allowed_roles, *PLANS, ends=ends)
     )
-    return (*said, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    return (*rules, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
 _READ: Final = _lines({plan: _UNIT.get(plan, NOBODY) | (SEES[plan] & (NATION | REGION)) for plan in PLANS})
@@ -108,4 +111,4 @@ ROUTES: Final = under(
     Route("GET", "opinions.reasons", _l("Templates for reasons"), _WORK_EVER),
     Route("POST", "opinions.change_reasons", _l("Add or remove a template for reasons"), _WORK_EVER),
     Route("GET", "opinions.desk", _l("What is left to do with the opinions of a round"), _READ),
-)  # fmt: skip
+)

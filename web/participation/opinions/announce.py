@@ -1,4 +1,4 @@
-"""Telling the public of a round: its link and poster, and what the unit says of its forum."""
+"""The page for publicising a round, with its link, its poster and the unit's notes on the forum."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from workflows.participation.opinions.public_queries import as_public, draft_boo
 @blueprint.get(f"{ROUND}/announce")
 @signed_in
 def announce(cycle: str, unit: str, number: int) -> str:
-    """Show what the public sees, and by what to lead it there."""
+    """Show what the public can see of a round, with the link and the poster that lead there."""
     with reading() as read:
         return _page(read, open_round(read, cycle, unit, number))
 
@@ -29,13 +29,13 @@ def announce(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/announce")
 @signed_in
 def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
-    """Keep the notes on the forum."""
+    """Save the notes on the forum."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number)
-        form = ForumForm(opened, forums.notes_of(read.session, opened.round)[0])
-    if form.submit(lambda uow: forums.save_notes(uow, opened.within(uow), form.values, revision=form.revision)):
+        round_page = open_to_work(read, cycle, unit, number)
+        form = ForumForm(round_page, forums.notes_of(read.session, round_page.round)[0])
+    if form.submit(lambda uow: forums.save_notes(uow, round_page.within(uow), form.values, revision=form.revision)):
         flash(_("The notes on the forum are saved."), "done")
-        return redirect(opened.url("announce"), code=303)
+        return redirect(round_page.url("announce"), code=303)
     with reading() as read:
         return _page(read, open_round(read, cycle, unit, number), form), form.status
 

@@ -1,4 +1,4 @@
-"""The blueprint that the pages of this room share, and how the addresses of a round begin."""
+"""The blueprint of the opinion pages, and the URL prefix of a round."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The round of an address as a request finds it, with what the signed-in person may read and do in it."""
+"""Loads the round that a URL refers to, with the current user's permissions for it."""
 
 from __future__ import annotations
 
@@ -26,63 +26,63 @@ from workflows.plans.schedule.cycles import plan_key
 
 @dataclass(frozen=True, slots=True)
 class Opened:
-    """A round before somebody; each command asks the policy again."""
+    """A round with the current user's permissions, for rendering its pages. Commands check permissions again."""
 
     round: Round
     is_drafter: bool
-    reads_held: bool  # and all else that is not in: the plan's unit, and auditors
-    owner: str  # the position of a partner, who reads the groups given to it and no others; else empty
+    reads_held: bool  # whether the user may read opinions that are not admitted, as the unit and auditors may
+    owner: str  # the position of a partner who may read only the groups assigned to it, or else empty
 
     @property
     def may_work(self) -> bool:
-        """Whether they sort and answer, and the round has not ended."""
+        """Whether the user is a drafter and the round has not ended."""
         return self.is_drafter and not self.round.is_final
 
     @property
     def may_answer(self) -> bool:
-        """Whether they answer the groups that they read: an owner until the answers are closed."""
+        """Whether the user may answer the groups that they can read. An office may until the answers are closed."""
         return self.round.takes_opinions if self.owner else self.may_work
 
     @property
     def own_groups(self) -> list[ColumnElement[bool]]:
-        """Which groups they read."""
+        """The SQL conditions for the groups that the user may read."""
         return [OpinionGroup.owner == self.owner] if self.owner else []
 
     @property
     def place(self) -> dict[str, Any]:
-        """The `cycle`, `unit` and `number` of its addresses."""
+        """The URL parameters `cycle`, `unit` and `number` of the round."""
         return {**place_of(self.round.document.plan_key), "number": self.round.consultation.round}
 
     def within(self, uow: UnitOfWork) -> Round:
-        """Return the round as a transaction has it."""
+        """Return the round, loaded in this unit of work."""
         return replace(round_of(uow.session, self.round.id), profile=self.round.profile)
 
     def progress(self, read: Reading) -> tuple[int, int]:
-        """Return how many of the opinions that they read are answered, and how many there are."""
+        """Return the answered and the total number of the opinions that the user may read."""
         return progress(read.session, [self.round.id], [self.owner] if self.owner else [])[self.round.id]
 
-    def url(self, page: str, /, **more: Any) -> str:
-        """Return the address of a page of this room for the round."""
-        return url_for(f"opinions.{page}", **self.place, **more)
+    def url(self, page: str, /, **parameters: Any) -> str:
+        """Return the URL of one of the round's pages."""
+        return url_for(f"opinions.{page}", **self.place, **parameters)
 
     def render(self, template: str, **context: Any) -> str:
-        """Return a page that extends `opinions/_frame.html`."""
+        """Render a page that extends `opinions/_frame.html`."""
         return render_template(f"opinions/{template}", opened=self, words=labels, **context)
 
 
 def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> Opened:
-    """Return a round to its unit, reviewers and auditors; with `or_owner`, also to an office that has groups of it.
+    """Return a round to its unit, reviewers and auditors, and with `or_owner` also to an assigned office.
 
     Raises:
-        PlanNotFound: There is none, or the person does not see its plan.
-        NotAuthorized: They are a partner of the plan.
+        PlanNotFound: The round does not exist, or the user may not see its plan.
+        NotAuthorized: The user is a partner of the plan.
     """
     round_ = get_round(read.session, f"{plan_key(cycle, unit)}/{number}")
     document, actor = round_.document, current_user.actor
     reader, owner = reader_of(actor.capacity, document), ""
     if reader is Reader.PARTNER and or_owner:
-        given = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
-        owner = read.session.scalar(given.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
+        assigned_positions = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
+        owner = read.session.scalar(assigned_positions.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
     if not owner:
         visible(read, current_user, document)
         if reader is Reader.PARTNER:
@@ -92,22 +92,25 @@ def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: b
 
 
 def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
-    """Return a round to one of its drafters; raises also what `open_round` raises.
+    """Return a round to one of its drafters. The errors of `open_round` can also be raised.
 
     Raises:
-        NotAuthorized: The person is none of them.
-        AnswersFinal: It has ended, unless `or_ended`.
+        NotAuthorized: The user is not a drafter.
+        AnswersFinal: The round has ended, and `or_ended` is false.
     """
-    opened = open_round(read, cycle, unit, number)
-    if not opened.is_drafter:
+    round_page = open_round(read, cycle, unit, number)
+    if not round_page.is_drafter:
         raise NotAuthorized
-    if opened.round.is_final and not or_ended:
+    if round_page.round.is_final and not or_ended:
         raise AnswersFinal
-    return opened
+    return round_page
 
 
 def open_to_bring(read: Reading, cycle: str, unit: str, number: int) -> Opened:
-    """Return a round that takes opinions to one of its drafters; raises as `open_to_work` and `ensure_open` do."""
-    opened = open_to_work(read, cycle, unit, number)
-    ensure_open(opened.round)
-    return opened
+    """Return a round that still accepts opinions to one of its drafters.
+
+    The errors of `open_to_work` and `ensure_open` can be raised.
+    """
+    round_page = open_to_work(read, cycle, unit, number)
+    ensure_open(round_page.round)
+    return round_page

@@ -34,13 +34,13 @@ def status_lines(row: Row, status: EffectStatus) -> list[str]:
         lines.append(_("The planners have not given a reason yet."))
     elif status.loss:
         lines.append(_("Reason: %(reason)s", reason=status.reason))
-    for one in status.lines:
-        was, now = (f"“{text}”" if text else _("no such entry") for text in (one.was, one.now))
-        lines.append(_("%(label)s: promised %(was)s, now %(now)s", label=one.label, was=was, now=now))
+    for change in status.lines:
+        promised, current = (f"“{text}”" if text else _("no such entry") for text in (change.was, change.now))
+        lines.append(_("%(label)s: promised %(was)s, now %(now)s", label=change.label, was=promised, now=current))
     return lines
 
 
-def _sentence(standing: Standing, plan: str) -> str:
+def _sentence(state: Standing, plan: str) -> str:
     sentences = {
         Standing.STANDS: _l("This change is in %(plan)s.", plan=plan),
         Standing.REVERTED: _l("This change was reverted in %(plan)s.", plan=plan),
@@ -54,4 +54,4 @@ def _sentence(standing: Standing, plan: str) -> str:
         Standing.AWAITED: _l("This is waiting for next year's plan."),
         Standing.ANSWERED: _l("The planners have answered this in a later plan."),
     }
-    return str(sentences[standing])
+    return str(sentences[state])

@@ -1,4 +1,4 @@
-"""The register as a table that can come back, and the blank one that offices fill in."""
+"""Exports the register as a table that can be imported again, and provides a blank table for offices."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _CODES: Final = {"sector": SECTORS, "way": WAYS, "state": STATES, "disposition":
 @blueprint.get(f"{ROUND}/export")
 @signed_in
 def export(cycle: str, unit: str, number: int) -> Response:
-    """Give all opinions with their answers, as a workbook or CSV."""
+    """Download all opinions with their answers, as a workbook or CSV file."""
     with reading() as read:
         round_ = open_round(read, cycle, unit, number).round
         return download_sheet(as_sheet(round_.key, exported(read.session, round_)), request.args.get("format", ""))
@@ -36,26 +36,26 @@ def export(cycle: str, unit: str, number: int) -> Response:
 @blueprint.get(f"{ROUND}/template")
 @signed_in
 def template(cycle: str, unit: str, number: int) -> Response:
-    """Give an empty list whose cells offer the sectors and ways."""
+    """Download an empty list with drop-down choices for the sector and the channel."""
     with reading() as read:
         open_to_work(read, cycle, unit, number, or_ended=True)
-    coded = {at: _CODES[field] for at, field in enumerate(FIELDS_OF_OPINIONS) if field in _CODES}
-    offered = {at: f'"{",".join(map(str, names.values()))}"' for at, names in coded.items()}
-    return download_sheet(Sheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], offered=offered), "xlsx")
+    labels_by_column = {column: _CODES[field] for column, field in enumerate(FIELDS_OF_OPINIONS) if field in _CODES}
+    choices = {column: f'"{",".join(map(str, names.values()))}"' for column, names in labels_by_column.items()}
+    return download_sheet(Sheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], offered=choices), "xlsx")
 
 
 def as_sheet(key: str, opinions: Iterable[Exported]) -> Sheet:
-    """Return the opinions of a round in words."""
-    answer = (
+    """Return a round's opinions as a sheet, with labels instead of codes."""
+    answer_headings = (
         _("Topic of the answer"),
         _("Our answer"),
         _("Reason"),
         _("Office it was referred to"),
         _("Reply of that office"),
     )
-    headings = [_("Register ID"), *map(str, FIELDS_OF_OPINIONS.values()), _("State"), *answer]
+    headings = [_("Register ID"), *map(str, FIELDS_OF_OPINIONS.values()), _("State"), *answer_headings]
     return Sheet(f"{_('Opinions')} {key.replace('/', ' ')}", headings, [*map(_row, opinions)])
 
 
-def _row(one: Exported) -> list[Value]:
-    return [str(_CODES[name].get(said, said)) if name in _CODES else said for name, said in asdict(one).items()]
+def _row(opinion: Exported) -> list[Value]:
+    return [str(_CODES[name].get(cell, cell)) if name in _CODES else cell for name, cell in asdict(opinion).items()]

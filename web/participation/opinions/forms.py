@@ -39,7 +39,7 @@ def _note(key: str, example: LazyString) -> LongText:
 
 
 class ForumForm(EditForm[Mapping[str, str]]):
-    """What the unit tells the public about its forum."""
+    """The form for the unit's public notes about its forum."""
 
     for_whom = _note("for_whom", _l("For example: everybody, no registration"))
     joining = _note("joining", _l("For example: a bus from the district office, or the link of a live stream"))

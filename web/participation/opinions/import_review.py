@@ -1,4 +1,4 @@
-"""What an import of opinions does, in words and numbers, for the page and the command alike."""
+"""Summarises an import of opinions as counts and messages, for the web page and the command line."""
 
 from __future__ import annotations
 
@@ -27,32 +27,32 @@ COUNTS: Final = {
 
 
 class Review:
-    """The lines of a list with all that is to be said of them."""
+    """The rows of an imported list, with their counts and findings."""
 
     def __init__(self, lines: Sequence[Proposed], findings: Sequence[Finding]) -> None:
         self.lines = lines
-        places = {one.line.at for one in lines}
+        places = {row.line.at for row in lines}
         self._of: defaultdict[Place | None, list[Finding]] = defaultdict(list)
-        for finding in (one for one in findings if one.code is not Code.QUESTION):
+        for finding in (candidate for candidate in findings if candidate.code is not Code.QUESTION):
             self._of[finding.at if finding.at in places else None].append(finding)
-        counted = Counter(kind for one in lines for kind in self.kinds(one))
-        self.counts = {kind: counted[kind] for kind in COUNTS}
+        totals = Counter(kind for row in lines for kind in self.kinds(row))
+        self.counts = {kind: totals[kind] for kind in COUNTS}
 
-    def kinds(self, one: Proposed) -> list[str]:
-        """Return in which of the `COUNTS` a line is."""
-        if one.fate is not Fate.NEW:
-            return ["left" if one.fate in NOT_TAKEN else "known"]
-        is_marked = any(found.code is Code.PERSONAL_DATA for found in self._of[one.line.at])
+    def kinds(self, row: Proposed) -> list[str]:
+        """Return the keys of the `COUNTS` that include a row."""
+        if row.fate is not Fate.NEW:
+            return ["left" if row.fate in NOT_TAKEN else "known"]
+        is_marked = any(found.code is Code.PERSONAL_DATA for found in self._of[row.line.at])
         return [
             "new",
-            *["repeated"] * one.is_repeated,
+            *["repeated"] * row.is_repeated,
             *["marked"] * is_marked,
-            *["unmatched"] * bool(one.line.heard.on_what and not one.about),
+            *["unmatched"] * bool(row.line.heard.on_what and not row.about),
         ]
 
-    def remarks(self, one: Proposed) -> list[str]:
-        """Return why a line is not taken, or what to look at."""
-        if one.fate is Fate.TOO_LONG:
+    def remarks(self, row: Proposed) -> list[str]:
+        """Return the messages that say why a row is not imported, or what the user should check."""
+        if row.fate is Fate.TOO_LONG:
             limits = {"text": f"{LONGEST:,}", "subject": f"{LONGEST_SUBJECT:,}"}
             return [
                 _(
@@ -61,13 +61,13 @@ class Review:
                     **limits,
                 )
             ]
-        if one.fate is not Fate.NEW:
-            return [_("Not imported: the row has no text.")] if one.fate is Fate.NO_TEXT else []
-        struck = (
-            [_("A name from the names column was redacted from the text.")] if NO_NAME in one.line.heard.text else []
+        if row.fate is not Fate.NEW:
+            return [_("Not imported: the row has no text.")] if row.fate is Fate.NO_TEXT else []
+        redaction_notes = (
+            [_("A name from the names column was redacted from the text.")] if NO_NAME in row.line.heard.text else []
         )
-        return [*map(finding_words, self._of[one.line.at]), *struck]
+        return [*map(finding_words, self._of[row.line.at]), *redaction_notes]
 
     def notices(self) -> list[str]:
-        """Return what is told of the file, and of rows that are no opinions."""
+        """Return the messages about the whole file, and about rows that are not opinions."""
         return notices(self._of[None])

@@ -35,7 +35,7 @@ class OpinionReader(TableReader):
     kinds = (ImportKind.OPINIONS.value,)
 
     def __init__(self, way: str | None) -> None:
-        self.way = next((one for one in Way if one == way), Way.PAPER)
+        self.way = next((channel for channel in Way if channel == way), Way.PAPER)
         self.options = {"way": self.way}
 
     @override
@@ -43,9 +43,9 @@ class OpinionReader(TableReader):
         from workflows.participation.readers.opinions import read_opinions
 
         source = self.mask(opened, choices)
-        listed = read_opinions(source, choices=choices)
-        content = dump(StoredOpinions(lines_of(listed, self.way), listed.findings))
-        return Parsed(content, listed.interpretation, source, rows=len(listed.lines))
+        opinion_list = read_opinions(source, choices=choices)
+        content = dump(StoredOpinions(lines_of(opinion_list, self.way), opinion_list.findings))
+        return Parsed(content, opinion_list.interpretation, source, rows=len(opinion_list.lines))
 
     @override
     def mask(self, opened: Opened, choices: Choices, /) -> Opened:
@@ -60,13 +60,16 @@ def load_opinions(content: str) -> StoredOpinions:
 
 
 def apply_opinions(
-    uow: UnitOfWork, stored: StoredImport, round_: Round, tell: Callable[[int, int], None] = lambda _done, _all: None
+    uow: UnitOfWork,
+    stored: StoredImport,
+    round_: Round,
+    report_progress: Callable[[int, int], None] = lambda _done, _total: None,
 ) -> Review:
-    """Import the new opinions and record the outcome. `tell` receives the progress."""
-    listed = load_opinions(stored.content)
-    done = Review(take(uow, round_, listed.opinions, tell), listed.findings)
-    rejected = StoredOpinions([one.line for one in done.lines if one.fate in NOT_TAKEN])
-    stored.undo = dump(undo_record(uow.session, round_, done.lines))
-    keys = [one.line.known_by.partition(" ")[0] for one in done.lines if one.fate is Fate.KNOWN]
-    mark_applied(stored, outcome=done.counts, rejected=dump(rejected), now=uow.now, item_keys=keys)
-    return done
+    """Import the new opinions and record the outcome."""
+    opinion_list = load_opinions(stored.content)
+    review = Review(take(uow, round_, opinion_list.opinions, report_progress), opinion_list.findings)
+    rejected = StoredOpinions([row.line for row in review.lines if row.fate in NOT_TAKEN])
+    stored.undo = dump(undo_record(uow.session, round_, review.lines))
+    keys = [row.line.known_by.partition(" ")[0] for row in review.lines if row.fate is Fate.KNOWN]
+    mark_applied(stored, outcome=review.counts, rejected=dump(rejected), now=uow.now, item_keys=keys)
+    return review

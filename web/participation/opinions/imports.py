@@ -43,8 +43,8 @@ class OpinionImporter(TableImporter):
     most_rows = 20_000
 
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
-        opened = open_to_bring(read, cycle, unit, number)
-        self.scope, self.place = str(opened.round.id), opened.place
+        round_page = open_to_bring(read, cycle, unit, number)
+        self.scope, self.place = str(round_page.round.id), round_page.place
 
     @classmethod
     @override
@@ -58,9 +58,9 @@ class OpinionImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> Page:
-        opened = open_to_bring(read, **self.place)
-        earlier = imports_without_file(read.session, opened.round)
-        return Page("opinions/bring.html", {"opened": opened, "words": labels, "earlier": earlier})
+        round_page = open_to_bring(read, **self.place)
+        earlier = imports_without_file(read.session, round_page.round)
+        return Page("opinions/bring.html", {"opened": round_page, "words": labels, "earlier": earlier})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> OpinionReader:
@@ -69,13 +69,19 @@ class OpinionImporter(TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         review, show = self._review(read, stored), request.args.get("show", "")
-        lines = [one for one in review.lines if show not in COUNTS or show in review.kinds(one)]
-        lines.sort(key=lambda one: (one.fate not in NOT_TAKEN, not review.remarks(one)))
-        part = offset_page("page", len(lines))
+        lines = [row for row in review.lines if show not in COUNTS or show in review.kinds(row)]
+        lines.sort(key=lambda row: (row.fate not in NOT_TAKEN, not review.remarks(row)))
+        page = offset_page("page", len(lines))
         context = {
-            "place": self.place, "review": review, "counts": outcome_of(stored) or review.counts, "kinds": COUNTS,
-            "show": show, "part": part, "lines": part.slice(lines), "place_words": place_words,
-        }  # fmt: skip
+            "place": self.place,
+            "review": review,
+            "counts": outcome_of(stored) or review.counts,
+            "kinds": COUNTS,
+            "show": show,
+            "part": page,
+            "lines": page.slice(lines),
+            "place_words": place_words,
+        }
         return Page("opinions/list_review.html", context)
 
     @override
@@ -93,30 +99,34 @@ class OpinionImporter(TableImporter):
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         review = self._review(read, stored)
-        left = (one for one in review.lines if one.fate in NOT_TAKEN)
-        return pages.reasons_workbook((one.line.at, one.line.heard.text, " ".join(review.remarks(one))) for one in left)
+        rejected_rows = (row for row in review.lines if row.fate in NOT_TAKEN)
+        return pages.reasons_workbook(
+            (row.line.at, row.line.heard.text, " ".join(review.remarks(row))) for row in rejected_rows
+        )
 
     def _review(self, read: Reading, stored: StoredImport) -> Review:
-        listed = load_opinions(stored.content)
-        return Review(preview(read.session, round_of(read.session, int(self.scope)), listed.opinions), listed.findings)
+        opinion_list = load_opinions(stored.content)
+        return Review(
+            preview(read.session, round_of(read.session, int(self.scope)), opinion_list.opinions), opinion_list.findings
+        )
 
 
 @blueprint.get(f"{ROUND}/import")
 @signed_in
 def bring(cycle: str, unit: str, number: int) -> str:
-    """Ask for a list."""
+    """Show the form for uploading a list."""
     return pages.upload_page(_importer(cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/import/undo")
 @signed_in
 def list_undo(cycle: str, unit: str, number: int) -> Response:
-    """Take an import back, whether a page or the command made it."""
+    """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-    count = transact(lambda uow: take_back(uow, opened.within(uow), sent_number("act")))
+        round_page = open_to_bring(read, cycle, unit, number)
+    count = transact(lambda uow: take_back(uow, round_page.within(uow), sent_number("act")))
     flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
-    return redirect(opened.url("bring"), code=303)
+    return redirect(round_page.url("bring"), code=303)
 
 
 @blueprint.post(f"{ROUND}/import")
@@ -130,7 +140,7 @@ def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Respons
 @blueprint.get(_LIST)
 @signed_in
 def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
-    """Show what a list would do, or what it has done."""
+    """Show the preview or the result of an import."""
     return pages.import_page(_importer(cycle, unit, number), sent_id)
 
 

@@ -1,4 +1,4 @@
-"""The codes of a register in words, and the look of their chips."""
+"""The labels for the codes of the opinion register."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ TOPIC_ACTS: Final = {
     "struck": _l("Redact personal data"),
     "replied": _l("recorded the office's reply"),
 }
-"""What was done to a topic beside answering it."""
+"""The labels of the actions on a topic, other than answering it."""
 READING_ACTS: Final = {
     "let_in": _l("Admit"),
     **{f"withheld_{ground}": STATES["withheld"] for ground in GROUNDS},

@@ -1,4 +1,4 @@
-"""Keying opinions one after the other, correcting them, and their receipts on paper."""
+"""The pages for entering and correcting opinions by hand, and for printing their receipts."""
 
 from __future__ import annotations
 
@@ -36,71 +36,73 @@ _LATEST: Final = 5
 @blueprint.get(f"{ROUND}/key")
 @signed_in
 def key(cycle: str, unit: str, number: int) -> str:
-    """Ask for an opinion; in a row of them, way, day and sector stay those of one's last."""
+    """Show the form for an opinion. In a series, it repeats the channel, day and sector of the user's last entry."""
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        latest = _own_latest(read, opened)
-        heard = Heard(text="", way=Way.PAPER, day=None)
+        round_page = open_to_bring(read, cycle, unit, number)
+        latest = _own_latest(read, round_page)
+        entry = Heard(text="", way=Way.PAPER, day=None)
         if latest and "further" in request.args:
             last = Heard.of(latest[0])
-            heard = replace(last, text="", on_what="", office=last.office if last.way == Way.AGENCY else "")
-        return _page(read, opened, NewOpinionForm(heard), latest=latest)
+            entry = replace(last, text="", on_what="", office=last.office if last.way == Way.AGENCY else "")
+        return _page(read, round_page, NewOpinionForm(entry), latest=latest)
 
 
 @blueprint.post(f"{ROUND}/key")
 @signed_in
 def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
-    """Keep an opinion, and go on to the next or to its receipt."""
+    """Save an opinion, and redirect to the next entry or to the receipt."""
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
+        round_page = open_to_bring(read, cycle, unit, number)
     form = NewOpinionForm()
 
-    def act(uow: UnitOfWork) -> str:
+    def save_opinion(uow: UnitOfWork) -> str:
         in_transaction = open_to_bring(uow, cycle, unit, number)
         opinion = manual_entry.key_in(uow, in_transaction.round, form.heard(), form=form.seen or "")
-        return _to_slips(uow, in_transaction, [opinion]) if form.slip else opened.url("key", further=1)
+        return _to_slips(uow, in_transaction, [opinion]) if form.slip else round_page.url("key", further=1)
 
-    if saved := form.submit(act):
+    if saved := form.submit(save_opinion):
         flash(_("The opinion is in the register."), "done")
         return redirect(saved.result, code=303)
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        return _page(read, opened, form, latest=_own_latest(read, opened)), form.status
+        round_page = open_to_bring(read, cycle, unit, number)
+        return _page(read, round_page, form, latest=_own_latest(read, round_page)), form.status
 
 
 @blueprint.get(f"{ROUND}/keyed")
 @signed_in
 def keyed(cycle: str, unit: str, number: int) -> str:
-    """List what was keyed or imported, the newest first."""
+    """List the opinions that were entered by hand or imported, newest first."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        wanted = manual_entry.brought(opened.round)
-        count = read.session.scalars(select(func.count()).select_from(wanted.subquery())).one()
-        part = offset_page("page", count, size=_AT_ONCE)
-        lines = read.session.scalars(wanted.order_by(Opinion.id.desc()).offset(part.offset).limit(_AT_ONCE)).all()
-        return opened.render("keyed.html", lines=lines, part=part)
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        query = manual_entry.brought(round_page.round)
+        count = read.session.scalars(select(func.count()).select_from(query.subquery())).one()
+        page = offset_page("page", count, size=_AT_ONCE)
+        opinions = read.session.scalars(query.order_by(Opinion.id.desc()).offset(page.offset).limit(_AT_ONCE)).all()
+        return round_page.render("keyed.html", lines=opinions, part=page)
 
 
 @blueprint.get(f"{ROUND}/keyed/<int:opinion_id>")
 @signed_in
 def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
-    """Show an opinion as it was written down, to be corrected."""
+    """Show the form for correcting an entry."""
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        opinion = manual_entry.get_brought(read.session, opened.round, opinion_id)
-        return _page(read, opened, CorrectOpinionForm(opened, opinion), opinion=opinion)
+        round_page = open_to_bring(read, cycle, unit, number)
+        opinion = manual_entry.get_brought(read.session, round_page.round, opinion_id)
+        return _page(read, round_page, CorrectOpinionForm(round_page, opinion), opinion=opinion)
 
 
 @blueprint.post(f"{ROUND}/keyed/<int:opinion_id>")
 @signed_in
 def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> ResponseReturnValue:
-    """Keep a correction."""
+    """Save a correction."""
     with reading() as read:
-        opened = open_to_bring(read, cycle, unit, number)
-        form = CorrectOpinionForm(opened, manual_entry.get_brought(read.session, opened.round, opinion_id))
-    if form.submit(lambda uow: manual_entry.correct(uow, opened.within(uow), opinion_id, form.heard(), seen=form.seen)):
+        round_page = open_to_bring(read, cycle, unit, number)
+        form = CorrectOpinionForm(round_page, manual_entry.get_brought(read.session, round_page.round, opinion_id))
+    if form.submit(
+        lambda uow: manual_entry.correct(uow, round_page.within(uow), opinion_id, form.heard(), seen=form.seen)
+    ):
         flash(_("The opinion is corrected; its receipt stays the same."), "done")
-        return redirect(opened.url("key", further=1), code=303)
+        return redirect(round_page.url("key", further=1), code=303)
     with reading() as read:
         return _page(read, open_to_bring(read, cycle, unit, number), form, opinion=form.record), form.status
 
@@ -108,13 +110,13 @@ def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
 @blueprint.post(f"{ROUND}/slips")
 @signed_in
 def give_slips(cycle: str, unit: str, number: int) -> Response:
-    """Give receipts to some opinions, and lead to them."""
+    """Issue receipts for the selected opinions, and redirect to the page that prints them."""
 
-    def act(uow: UnitOfWork) -> str:
-        opened = open_to_work(uow, cycle, unit, number, or_ended=True)
-        return _to_slips(uow, opened, _chosen(uow, opened))
+    def issue_receipts(uow: UnitOfWork) -> str:
+        round_page = open_to_work(uow, cycle, unit, number, or_ended=True)
+        return _to_slips(uow, round_page, _chosen(uow, round_page))
 
-    return redirect(transact(act), code=303)
+    return redirect(transact(issue_receipts), code=303)
 
 
 @blueprint.get(f"{ROUND}/slips")
@@ -122,16 +124,20 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
 def slips(cycle: str, unit: str, number: int) -> str:
     """Show receipts to be printed and cut apart."""
     with reading() as read:
-        opened, secret = open_to_work(read, cycle, unit, number, or_ended=True), composition().settings.secret_key
-        given = [
-            (one, code) for one in _chosen(read, opened) if (code := manual_entry.slip_of(read.session, one, secret))
+        round_page, secret = open_to_work(read, cycle, unit, number, or_ended=True), composition().settings.secret_key
+        receipts = [
+            (opinion, code)
+            for opinion in _chosen(read, round_page)
+            if (code := manual_entry.slip_of(read.session, opinion, secret))
         ]
-        return opened.render("slips.html", slips=given, picture_of=picture_of)
+        return round_page.render("slips.html", slips=receipts, picture_of=picture_of)
 
 
-def _own_latest(read: Reading, opened: Opened) -> Sequence[Opinion]:
-    own = manual_entry.brought(opened.round).filter_by(channel=manual_entry.KEYED, entered_by=current_user.actor.id)
-    return read.session.scalars(own.order_by(Opinion.id.desc()).limit(_LATEST)).all()
+def _own_latest(read: Reading, round_page: Opened) -> Sequence[Opinion]:
+    query = manual_entry.brought(round_page.round).filter_by(
+        channel=manual_entry.KEYED, entered_by=current_user.actor.id
+    )
+    return read.session.scalars(query.order_by(Opinion.id.desc()).limit(_LATEST)).all()
 
 
 def _page(
@@ -141,13 +147,14 @@ def _page(
     return opened.render("key.html", form=form, one=opinion, latest=latest, subjects=subjects)
 
 
-def _chosen(read: Reading, opened: Opened) -> list[Opinion]:
+def _chosen(read: Reading, round_page: Opened) -> list[Opinion]:
     ids = [*map(int, re.findall("[0-9]{1,18}", request.values.get("of", ""))[:_AT_ONCE])]
     return list(
-        read.session.scalars(manual_entry.brought(opened.round).where(Opinion.id.in_(ids)).order_by(Opinion.id))
+        read.session.scalars(manual_entry.brought(round_page.round).where(Opinion.id.in_(ids)).order_by(Opinion.id))
     )
 
 
-def _to_slips(uow: UnitOfWork, opened: Opened, opinions: list[Opinion]) -> str:
-    manual_entry.give_slips(uow, opened.round, opinions, composition().settings.secret_key)
-    return opened.url("slips", of="-".join(str(one.id) for one in opinions))
+def _to_slips(uow: UnitOfWork, round_page: Opened, opinions: list[Opinion]) -> str:
+    """Issue the missing receipts, and return the URL of the page that prints them."""
+    manual_entry.give_slips(uow, round_page.round, opinions, composition().settings.secret_key)
+    return round_page.url("slips", of="-".join(str(opinion.id) for opinion in opinions))

@@ -1,4 +1,4 @@
-"""The page on which a person lets in or withholds what is held, withholds what is in, and takes that back."""
+"""The page on which moderators admit or withhold opinions, and reverse those decisions."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ from workflows.plans.states import OpinionState
 
 AT_ONCE: Final = 25
 _VIEWS: Final = {
-    **{one.value: Opinion.state == one for one in (OpinionState.HELD, OpinionState.WITHHELD, OpinionState.IN)},
+    **{state.value: Opinion.state == state for state in (OpinionState.HELD, OpinionState.WITHHELD, OpinionState.IN)},
     "threats": THREATS,
 }
 
@@ -51,45 +51,51 @@ _VIEWS: Final = {
 @blueprint.get(f"{ROUND}/held")
 @signed_in
 def held(cycle: str, unit: str, number: int) -> str:
-    """Show a page of lines, each with why it is held and by when it is due."""
+    """Show a page of the moderation queue, with each row's reason for being held and its due date."""
     with reading() as read:
-        opened = open_round(read, cycle, unit, number)
-        if not opened.reads_held:
+        round_page = open_round(read, cycle, unit, number)
+        if not round_page.reads_held:
             raise NotAuthorized
-        return _page(read, opened)
+        return _page(read, round_page)
 
 
 @blueprint.post(f"{ROUND}/held")
 @signed_in
 def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
-    """Let in or withhold the ticked lines, or all that match, as they were shown."""
+    """Admit or withhold the ticked rows, or all matching opinions, unless they have changed."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        back = opened.url("held", page=request.args.get("page"), **_query())
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        return_url = round_page.url("held", page=request.args.get("page"), **_query())
     try:
-        flash(transact(lambda uow: _judge(uow, opened.within(uow))), "done")
+        flash(transact(lambda uow: _judge(uow, round_page.within(uow))), "done")
     except NothingChosen:
-        wrong, status = _("Select at least one row."), 422
+        error_message, status = _("Select at least one row."), 422
     except WithholdingRefused:
-        wrong, status = _("To withhold, choose a ground and write a reason of at most 1,000 characters."), 422
+        error_message, status = _("To withhold, choose a ground and write a reason of at most 1,000 characters."), 422
     except OpinionChanged:
-        wrong, status = _("Some of these opinions have changed in the meantime, so nothing was done. Look again."), 409
+        error_message, status = (
+            _("Some of these opinions have changed in the meantime, so nothing was done. Look again."),
+            409,
+        )
     except RoundNotOpen:
-        wrong, status = _("The answers are closed: nothing can be admitted, and withholding cannot be undone."), 409
+        error_message, status = (
+            _("The answers are closed: nothing can be admitted, and withholding cannot be undone."),
+            409,
+        )
     else:
         with reading() as read:
             query = _query()
             is_done = (
                 query["state"] == OpinionState.HELD
-                and not listing.count(read.session, opened.round, *_which(read.session, opened.round, query))[0]
+                and not listing.count(read.session, round_page.round, *_which(read.session, round_page.round, query))[0]
             )
-            return open_next(read, opened) if is_done else redirect(back, 303)
+            return open_next(read, round_page) if is_done else redirect(return_url, 303)
     with reading() as read:
-        return _page(read, open_round(read, cycle, unit, number), wrong), status
+        return _page(read, open_round(read, cycle, unit, number), error_message), status
 
 
 def for_reading(read: Reading, round_: Round) -> dict[str, Callable[..., object]]:
-    """Return what a page needs to show texts with their marks, public words and due days."""
+    """Return the template helpers that highlight sensitive text, propose public texts and calculate due dates."""
     return {
         "pieces": SCREENING.pieces,
         "proposed": public_text.proposer(read.session, round_),
@@ -99,73 +105,90 @@ def for_reading(read: Reading, round_: Round) -> dict[str, Callable[..., object]
 
 
 def _query() -> dict[str, str]:
-    asked = {name: request.args.get(name, "").replace("\0", "") for name in ("state", "why", "burst", "same")}
-    asked |= {"q": asked_for().q, "state": asked["state"] if asked["state"] in _VIEWS else OpinionState.HELD.value}
-    return {name: value for name, value in asked.items() if value}
+    filters = {name: request.args.get(name, "").replace("\0", "") for name in ("state", "why", "burst", "same")}
+    filters |= {
+        "q": asked_for().q,
+        "state": filters["state"] if filters["state"] in _VIEWS else OpinionState.HELD.value,
+    }
+    return {name: value for name, value in filters.items() if value}
 
 
 def _which(session: Session, round_: Round, query: dict[str, str]) -> list[ColumnElement[bool]]:
-    _state, *by_words = listing.Sought(q=query.get("q", ""), same=query.get("same", "")).conditions(session, round_)
+    _state, *text_conditions = listing.Sought(q=query.get("q", ""), same=query.get("same", "")).conditions(
+        session, round_
+    )
     why = [held_for(query["why"])] if "why" in query else []
-    return [_VIEWS[query["state"]], *by_words, *why, *([Opinion.burst == query["burst"]] if "burst" in query else [])]
+    return [
+        _VIEWS[query["state"]],
+        *text_conditions,
+        *why,
+        *([Opinion.burst == query["burst"]] if "burst" in query else []),
+    ]
 
 
 def _swept(query: dict[str, str]) -> ColumnElement[bool]:
-    """Of opinions: "all" means it too. Threats go only with those who have asked for them."""
+    """Return the condition for "select all". It includes unread threats only if the user has filtered for them."""
     return true() if query.get("why") == THREAT else ~UNREAD_THREAT
 
 
 def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
     session, round_, query = read.session, opened.round, _query()
-    which = _which(session, round_, query)
-    count, newest = listing.count(session, round_, *which)
-    which.append(Opinion.id <= newest)
-    queue = Queue(session, round_, *which, apart="burst" in query)
-    part = offset_page("page", queue.count_lines(), size=AT_ONCE)
-    acts = listing.acts(session, round_, OpinionAct.act.in_(labels.READING_ACTS), limit=AT_ONCE)
-    counted = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*which, _swept(query))})
+    conditions = _which(session, round_, query)
+    count, newest = listing.count(session, round_, *conditions)
+    conditions.append(Opinion.id <= newest)
+    queue = Queue(session, round_, *conditions, apart="burst" in query)
+    page = offset_page("page", queue.count_lines(), size=AT_ONCE)
+    actions = listing.acts(session, round_, OpinionAct.act.in_(labels.READING_ACTS), limit=AT_ONCE)
+    counts = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*conditions, _swept(query))})
     return opened.render(
         "held.html",
         query=query,
         count=count,
         newest=newest,
-        swept=counted.pop("swept"),
-        views=counted,
-        part=part,
-        lines=queue.lines(skip=part.offset, limit=AT_ONCE),
+        swept=counts.pop("swept"),
+        views=counts,
+        part=page,
+        lines=queue.lines(skip=page.offset, limit=AT_ONCE),
         was_read=was_read,
         wrong=wrong,
         reason=sent_text("reason"),
-        acts=acts,
-        names=directory().names_of(session, {one.actor for one in acts}),
+        acts=actions,
+        names=directory().names_of(session, {action.actor for action in actions}),
         **for_reading(read, round_),
     )
 
 
 def _judge(uow: UnitOfWork, round_: Round) -> str:
+    """Apply the submitted decision to the selected opinions, and return the message for the user."""
     lock(uow.session, round_)
-    query, act, shown = _query(), request.form.get("act"), Opinion.id <= sent_number("newest")
-    queue = Queue(uow.session, round_, *_which(uow.session, round_, query), shown, apart="burst" in query)
-    ticks, whole = {one.replace("\0", "") for one in request.form.getlist("line")}, sent_number("all")
-    if act not in {"in", "release", "withhold"} or len(ticks) > AT_ONCE or not (ticks or whole):
+    query, action, was_shown = _query(), request.form.get("act"), Opinion.id <= sent_number("newest")
+    queue = Queue(uow.session, round_, *_which(uow.session, round_, query), was_shown, apart="burst" in query)
+    ticks, select_all_count = {tick.replace("\0", "") for tick in request.form.getlist("line")}, sent_number("all")
+    if action not in {"in", "release", "withhold"} or len(ticks) > AT_ONCE or not (ticks or select_all_count):
         raise NothingChosen
-    lines, rest = queue.ticked(ticks), queue.ids(_swept(query)) if whole else []
-    if len(lines) != len(ticks) or len(rest) != whole:
+    ids_by_tick, select_all_ids = queue.ticked(ticks), queue.ids(_swept(query)) if select_all_count else []
+    if len(ids_by_tick) != len(ticks) or len(select_all_ids) != select_all_count:
         raise OpinionChanged
-    ids = sorted(set(rest).union(*lines.values()))
-    if act == "withhold":
-        singly = [its[0] for its in lines.values() if len(its) == 1]
-        count = moderation.withhold(uow, round_, ids, sent_text("ground"), sent_text("reason"), singly=singly)
+    ids = sorted(set(select_all_ids).union(*ids_by_tick.values()))
+    if action == "withhold":
+        read_individually = [row_ids[0] for row_ids in ids_by_tick.values() if len(row_ids) == 1]
+        count = moderation.withhold(
+            uow, round_, ids, sent_text("ground"), sent_text("reason"), singly=read_individually
+        )
         return str(_("Opinions withheld: %(count)s.", count=f"{count:,}"))
     count = moderation.let_in(uow, round_, ids)
-    read = {its[0]: len(its) for tick, its in lines.items() if act == "release" and was_read(tick)}
-    done = public_text.release_as_proposed(uow, round_, list(read), shown)
-    told = [_("Opinions admitted: %(count)s. Published: %(public)s.", count=f"{count:,}", public=f"{done.shown:,}")]
-    has_unread = act == "release" and sum(read.values()) < len(ids)
+    read_counts = {
+        row_ids[0]: len(row_ids) for tick, row_ids in ids_by_tick.items() if action == "release" and was_read(tick)
+    }
+    result = public_text.release_as_proposed(uow, round_, list(read_counts), was_shown)
+    messages = [
+        _("Opinions admitted: %(count)s. Published: %(public)s.", count=f"{count:,}", public=f"{result.shown:,}")
+    ]
+    has_unread = action == "release" and sum(read_counts.values()) < len(ids)
     if has_unread:
-        told.append(_("Only texts that you tick one by one are published, and never bulk submissions or threats."))
-    if done.refused:
-        told.append(_("Some texts need editing before they can be published."))
-    if has_unread or done.refused:
-        told.append(_("To read and publish the rest, open “%(page)s” in the register.", page=_("Publish texts")))
-    return " ".join(told)
+        messages.append(_("Only texts that you tick one by one are published, and never bulk submissions or threats."))
+    if result.refused:
+        messages.append(_("Some texts need editing before they can be published."))
+    if has_unread or result.refused:
+        messages.append(_("To read and publish the rest, open “%(page)s” in the register.", page=_("Publish texts")))
+    return " ".join(messages)

@@ -1,4 +1,4 @@
-"""The page on which a unit keeps its own templates for reasons."""
+"""The page on which a unit manages its own templates for reasons."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ from workflows.participation.opinions.answers.reason_templates import (
 @blueprint.get(f"{ROUND}/reasons")
 @signed_in
 def reasons(cycle: str, unit: str, number: int) -> str:
-    """List the unit's templates, and those that are shipped."""
+    """List the unit's templates and the built-in ones."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        own = own_templates(read.session, opened.round)
-        return opened.render("reasons.html", own=own, shipped=SHIPPED, longest=LONGEST_TEMPLATE)
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        templates = own_templates(read.session, round_page.round)
+        return round_page.render("reasons.html", own=templates, shipped=SHIPPED, longest=LONGEST_TEMPLATE)
 
 
 @blueprint.post(f"{ROUND}/reasons")
@@ -35,8 +35,8 @@ def reasons(cycle: str, unit: str, number: int) -> str:
 def change_reasons(cycle: str, unit: str, number: int) -> Response:
     """Add a template, or remove one."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
     change, field = (remove_template, "remove") if "remove" in request.form else (add_template, "text")
-    transact(lambda uow: change(uow, opened.within(uow), sent_text(field)))
+    transact(lambda uow: change(uow, round_page.within(uow), sent_text(field)))
     flash(_("The templates are saved."), "done")
-    return redirect(opened.url("reasons"), 303)
+    return redirect(round_page.url("reasons"), 303)

@@ -1,4 +1,4 @@
-"""All opinions of a round as a list with filters, from which many are put into a group at once."""
+"""The filterable list of a round's opinions, from which drafters move many into a group at once."""
 
 from __future__ import annotations
 
@@ -37,95 +37,112 @@ _LONGEST_SEARCH: Final = 100
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
-        opened, sought = open_round(read, cycle, unit, number), asked_for()
-        if sought.state != OpinionState.IN and not opened.reads_held:
+        round_page, criteria = open_round(read, cycle, unit, number), asked_for()
+        if criteria.state != OpinionState.IN and not round_page.reads_held:
             raise NotAuthorized
-        session, round_, which = read.session, opened.round, sought.conditions(read.session, opened.round)
-        count, newest = listing.count(session, round_, *which)
-        part = offset_page("page", count)
-        return opened.render(
+        session, round_, conditions = (
+            read.session,
+            round_page.round,
+            criteria.conditions(read.session, round_page.round),
+        )
+        count, newest = listing.count(session, round_, *conditions)
+        page = offset_page("page", count)
+        return round_page.render(
             "register.html",
-            sought=sought,
-            query=_query(sought),
-            part=part,
+            sought=criteria,
+            query=_query(criteria),
+            part=page,
             newest=newest,
-            lines=listing.opinions(session, round_, *which, skip=part.offset, limit=PAGE_SIZE) if count else [],
-            subjects=listing.subjects(session, round_, sought.state, limit=MOST_CHOICES),
-            choices=topic_choices(read, opened),
+            lines=listing.opinions(session, round_, *conditions, skip=page.offset, limit=PAGE_SIZE) if count else [],
+            subjects=listing.subjects(session, round_, criteria.state, limit=MOST_CHOICES),
+            choices=topic_choices(read, round_page),
         )
 
 
 @blueprint.post(f"{ROUND}/register")
 @signed_in
 def put(cycle: str, unit: str, number: int) -> Response:
-    """Put the ticked opinions, or all that match, into a group or into none."""
+    """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
-        opened, sought = open_to_work(read, cycle, unit, number), asked_for()
-        back = opened.url("register", page=request.args.get("page"), **_query(sought))
+        round_page, criteria = open_to_work(read, cycle, unit, number), asked_for()
+        return_url = round_page.url("register", page=request.args.get("page"), **_query(criteria))
 
-    def act(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
-        begin_work(uow, round_ := opened.within(uow))
-        which = _as_shown(uow, round_, sought)
-        elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != sent_number("into"))
-        lost = listing.count(uow.session, round_, elsewhere, *which)[0]
+    def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
+        begin_work(uow, round_ := round_page.within(uow))
+        conditions = _as_shown(uow, round_, criteria)
+        is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != sent_number("into"))
+        already_answered = listing.count(uow.session, round_, is_answered_elsewhere, *conditions)[0]
         if request.form.get("into") == NONE and not request.form.get("topic", "").strip():
-            return sort_into(uow, round_, None, *which), None, False, 0
+            return sort_into(uow, round_, None, *conditions), None, False, 0
         group = chosen_group(uow, round_)
-        return sort_into(uow, round_, group.id, *which), group.topic, group.disposition is not None, lost
+        return (
+            sort_into(uow, round_, group.id, *conditions),
+            group.topic,
+            group.disposition is not None,
+            already_answered,
+        )
 
-    moved, topic, is_answered, lost = transact(act)
-    if lost and moved:
+    moved, topic, is_answered, already_answered = transact(move_opinions)
+    if already_answered and moved:
         flash(
             _(
                 "%(count)s of these had an answer already. Check that they are in the right topic now.",
-                count=f"{lost:,}",
+                count=f"{already_answered:,}",
             ),
             "due",
         )
     tell_joined(moved, topic, is_answered=is_answered)
-    return redirect(back, 303)
+    return redirect(return_url, 303)
 
 
 @blueprint.post(f"{ROUND}/by-object")
 @signed_in
 def by_object(cycle: str, unit: str, number: int) -> Response:
-    """Group all unsorted opinions by what they are about."""
+    """Group all unsorted opinions by their subject."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number)
-    moved, made = transact(lambda uow: group_by_object(uow, opened.within(uow)))
-    flash(_("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=f"{moved:,}", topics=f"{made:,}"), "done")
+        round_page = open_to_work(read, cycle, unit, number)
+    moved, topic_count = transact(lambda uow: group_by_object(uow, round_page.within(uow)))
+    flash(
+        _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=f"{moved:,}", topics=f"{topic_count:,}"),
+        "done",
+    )
     with reading() as read:
-        return open_next(read, opened)
+        return open_next(read, round_page)
 
 
 def asked_for() -> Sought:
-    """Return the filters that the address has."""
-    asked = {one.name: request.args.get(one.name, "").replace("\0", "") for one in fields(Sought)}
-    asked["q"] = whole(clean_text(asked["q"]), _LONGEST_SEARCH)
-    return Sought(**{name: value for name, value in asked.items() if value})
+    """Return the filters in the URL."""
+    arguments = {field.name: request.args.get(field.name, "").replace("\0", "") for field in fields(Sought)}
+    arguments["q"] = whole(clean_text(arguments["q"]), _LONGEST_SEARCH)
+    return Sought(**{name: value for name, value in arguments.items() if value})
 
 
-def _query(sought: Sought) -> dict[str, str]:
-    return {name: value for name, value in asdict(sought).items() if value != getattr(Sought(), name)}
+def _query(criteria: Sought) -> dict[str, str]:
+    return {name: value for name, value in asdict(criteria).items() if value != getattr(Sought(), name)}
 
 
-def _as_shown(uow: UnitOfWork, round_: Round, sought: Sought) -> list[ColumnElement[bool]]:
-    """Return which opinions are meant: none that came after the page was shown. A tick names opinion and group.
+def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnElement[bool]]:
+    """Return the conditions for the selected opinions, without any that arrived after the page was shown.
+
+    The value of each checkbox consists of an opinion's ID and its group's ID.
 
     Raises:
-        NothingChosen: None is ticked.
-        GroupChanged: A colleague has moved some of them.
+        NothingChosen: No opinion is ticked.
+        GroupChanged: A colleague has moved some of the opinions.
     """
     if request.form.get("all"):
-        which, shown = (
-            [*sought.conditions(uow.session, round_), Opinion.id <= sent_number("newest")],
+        conditions, expected_count = (
+            [*criteria.conditions(uow.session, round_), Opinion.id <= sent_number("newest")],
             sent_number("all"),
         )
     else:
-        ticks = {tuple(as_id(part) or 0 for part in one.partition(":")[::2]) for one in request.form.getlist("opinion")}
+        ticks = {
+            tuple(as_id(part_text) or 0 for part_text in tick.partition(":")[::2])
+            for tick in request.form.getlist("opinion")
+        }
         if not 0 < len(ticks) <= PAGE_SIZE:
             raise NothingChosen
-        which, shown = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)], len(ticks)
-    if listing.count(uow.session, round_, *which)[0] != shown:
+        conditions, expected_count = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)], len(ticks)
+    if listing.count(uow.session, round_, *conditions)[0] != expected_count:
         raise GroupChanged
-    return which
+    return conditions

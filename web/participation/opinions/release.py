@@ -1,4 +1,4 @@
-"""The page on which a person reads texts and releases them for the public, a page in one act."""
+"""The page on which moderators read opinions and release a whole page of texts to the public at once."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden":
 @blueprint.get(f"{ROUND}/release")
 @signed_in
 def release(cycle: str, unit: str, number: int) -> str:
-    """Show a page of texts with their marks, and the words that the public would read."""
+    """Show a page of texts, with sensitive parts highlighted and with the proposed public texts."""
     with reading() as read:
         return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), {})
 
@@ -40,52 +40,56 @@ def release(cycle: str, unit: str, number: int) -> str:
 @signed_in
 @takes_long_form
 def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
-    """Release what was read; what cannot be comes back as it was typed."""
+    """Apply the decisions. Texts that cannot be released are shown again as they were typed."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        back = opened.url("release", view=_view(), q=asked_for().q or None, page=request.args.get("page"))
-    said, wrong = [], {}
-    for one in filter(None, map(listing.as_id, request.form.getlist("opinion")[:AT_ONCE])):
-        choice, text = sent_text(f"do-{one}"), sent_text(f"text-{one}")
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        return_url = round_page.url("release", view=_view(), q=asked_for().q or None, page=request.args.get("page"))
+    decisions, problems = [], {}
+    for opinion_id in filter(None, map(listing.as_id, request.form.getlist("opinion")[:AT_ONCE])):
+        choice, text = sent_text(f"do-{opinion_id}"), sent_text(f"text-{opinion_id}")
         if choice == "hide" or (choice == "show" and text):
-            said.append(Release(one, sent_text(f"seen-{one}"), text if choice == "show" else ""))
-        elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{one}")):
-            wrong[one] = "empty" if choice else "undecided"
-    done = transact(lambda uow: public_text.release(uow, opened.within(uow), said, Opinion.id <= sent_number("newest")))
-    told = _(
-        "Published: %(shown)s. Reviewed and hidden: %(hidden)s.", shown=f"{done.shown:,}", hidden=f"{done.hidden:,}"
+            decisions.append(Release(opinion_id, sent_text(f"seen-{opinion_id}"), text if choice == "show" else ""))
+        elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{opinion_id}")):
+            problems[opinion_id] = "empty" if choice else "undecided"
+    result = transact(
+        lambda uow: public_text.release(uow, round_page.within(uow), decisions, Opinion.id <= sent_number("newest"))
     )
-    if done.shown or done.hidden or not (wrong or done.refused):
-        flash(told, "done")
-    if wrong := wrong | done.refused:
+    message = _(
+        "Published: %(shown)s. Reviewed and hidden: %(hidden)s.", shown=f"{result.shown:,}", hidden=f"{result.hidden:,}"
+    )
+    if result.shown or result.hidden or not (problems or result.refused):
+        flash(message, "done")
+    if problems := problems | result.refused:
         with reading() as read:
-            return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), wrong), 422
+            return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), problems), 422
     with reading() as read:
-        is_done = _view() == "unread" and not public_text.count_texts(read.session, opened.round, UNREAD)
-        return open_next(read, opened) if is_done else redirect(back, 303)
+        is_done = _view() == "unread" and not public_text.count_texts(read.session, round_page.round, UNREAD)
+        return open_next(read, round_page) if is_done else redirect(return_url, 303)
 
 
 def _view() -> str:
-    return asked if (asked := request.args.get("view", "")) in _VIEWS else "unread"
+    return view if (view := request.args.get("view", "")) in _VIEWS else "unread"
 
 
 def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
-    session, round_, sought = read.session, opened.round, listing.Sought(q=asked_for().q)
-    which = [*sought.conditions(session, round_), _VIEWS[_view()]]
+    session, round_, criteria = read.session, opened.round, listing.Sought(q=asked_for().q)
+    conditions = [*criteria.conditions(session, round_), _VIEWS[_view()]]
     if wrong:
-        which = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(wrong)).correlate(None))]
+        conditions = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(wrong)).correlate(None))]
     newest = listing.count(session, round_)[1]
-    part = offset_page("page", public_text.count_texts(session, round_, *which), size=AT_ONCE)
+    page = offset_page("page", public_text.count_texts(session, round_, *conditions), size=AT_ONCE)
     return opened.render(
         "release.html",
         view=_view(),
-        q=sought.q,
+        q=criteria.q,
         views=listing.count_each(
-            session, round_, {name: and_(its, *sought.conditions(session, round_)) for name, its in _VIEWS.items()}
+            session,
+            round_,
+            {name: and_(condition, *criteria.conditions(session, round_)) for name, condition in _VIEWS.items()},
         ),
-        part=part,
+        part=page,
         newest=newest,
-        lines=public_text.texts(session, round_, *which, Opinion.id <= newest, skip=part.offset, limit=AT_ONCE),
+        lines=public_text.texts(session, round_, *conditions, Opinion.id <= newest, skip=page.offset, limit=AT_ONCE),
         wrong=wrong,
         typed=sent_text,
         stamp_of=public_text.stamp_of,

@@ -1,4 +1,4 @@
-"""The report of a round for those who work in it or review it: before its publication as it would be."""
+"""The report of a round for its drafters and reviewers. Before publication, it is a preview."""
 
 from __future__ import annotations
 
@@ -29,26 +29,26 @@ blueprint.add_app_template_global(lambda: effect_texts, "report_words")
 @blueprint.get(f"{ROUND}/report")
 @signed_in
 def report(cycle: str, unit: str, number: int) -> str:
-    """Show the answers as the public reads them, with a word on each that may name somebody."""
+    """Show the answers as the public sees them, with a warning on each that may contain personal data."""
     with reading() as read:
-        opened = open_round(read, cycle, unit, number)
-        index = index_of(read.session, opened.round)
-        part = offset_page("page", len(index))
-        shown = OpinionGroup.id.in_([one[0] for one in part.slice(index)])
-        rows = rows_of(read.session, opened.round, shown)
-        typed = select(OpinionGroup).where(shown)
-        doubtful = {
-            one.id
-            for one in read.session.scalars(typed)
-            if opened.may_work and SCREENING.kinds_in(f"{one.topic}\n{one.reason}")
+        round_page = open_round(read, cycle, unit, number)
+        index = index_of(read.session, round_page.round)
+        page = offset_page("page", len(index))
+        is_on_page = OpinionGroup.id.in_([entry[0] for entry in page.slice(index)])
+        rows = rows_of(read.session, round_page.round, is_on_page)
+        groups = select(OpinionGroup).where(is_on_page)
+        flagged_ids = {
+            group.id
+            for group in read.session.scalars(groups)
+            if round_page.may_work and SCREENING.kinds_in(f"{group.topic}\n{group.reason}")
         }
-        return opened.render(
+        return round_page.render(
             "report.html",
-            heard=as_public(read.session, opened.round, now=read.now),
+            heard=as_public(read.session, round_page.round, now=read.now),
             rows=rows,
-            part=part,
-            doubtful=doubtful,
-            counted=tally(read.session, opened.round),
+            part=page,
+            doubtful=flagged_ids,
+            counted=tally(read.session, round_page.round),
             now=read.now,
         )
 
@@ -56,19 +56,19 @@ def report(cycle: str, unit: str, number: int) -> str:
 @blueprint.get(f"{ROUND}/{FILE}")
 @signed_in
 def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
-    """Answer with the table as a file, or with a page that waits for it."""
+    """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
-        opened = open_round(read, cycle, unit, number)
-        forms, waiting = forms_of(read, opened.round), opened.render("report_coming.html")
-    return file_of(forms, suffix) or make_response(waiting, 202, {"Refresh": "3"})
+        round_page = open_round(read, cycle, unit, number)
+        forms, waiting_page = forms_of(read, round_page.round), round_page.render("report_coming.html")
+    return file_of(forms, suffix) or make_response(waiting_page, 202, {"Refresh": "3"})
 
 
 @blueprint.post(f"{ROUND}/report")
 @signed_in
 def publish(cycle: str, unit: str, number: int) -> Response:
-    """Publish a round that has ended without that."""
+    """Publish a round that ended without being published."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-    transact(lambda uow: publish_later(uow, opened.within(uow)))
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+    transact(lambda uow: publish_later(uow, round_page.within(uow)))
     flash(_("The answers are published."), "done")
-    return redirect(opened.url("report"), 303)
+    return redirect(round_page.url("report"), 303)

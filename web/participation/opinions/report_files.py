@@ -1,4 +1,7 @@
-"""The table of a round as a file: each is made once for what it says, by one thread, however many ask."""
+"""Generates a round's table of answers as a file.
+
+A single thread renders the files. They are cached by content, so concurrent requests share the work.
+"""
 
 from __future__ import annotations
 
@@ -25,37 +28,42 @@ from workflows.plans.documents.rendering.style import Digits, Style
 
 log = structlog.get_logger("web")
 FILE: Final = "report.<any(pdf, xlsx, csv):suffix>"
-PATIENCE: Final = 4  # seconds that the first who asks waits for it
+PATIENCE: Final = 4  # seconds that the first request waits for the file
 _MOST_KEPT: Final = 100
 
 
 def forms_of(read: Reading, round_: Round) -> Forms:
-    """Read what the files say, so that no transaction is open while they are made."""
-    held = round_.consultation
+    """Load the report's content, so that no transaction is open while the file is rendered."""
+    consultation = round_.consultation
     imprint = Imprint(
-        title=TITLE, unit=round_.document.unit, edition=held.edition_number or 0,
-        day=day_of(held.published_at or read.now), code=round_.key if held.published_at else "",
-    )  # fmt: skip
+        title=TITLE,
+        unit=round_.document.unit,
+        edition=consultation.edition_number or 0,
+        day=day_of(consultation.published_at or read.now),
+        code=round_.key if consultation.published_at else "",
+    )
     return Forms(imprint=imprint, foot=[round_.document.title], summary=[sheet_of(read.session, round_)], briefs=[])
 
 
 def file_of(forms: Forms, suffix: str) -> Response | None:
-    """Answer with a file; None while it is still being made."""
+    """Return the file as a download, or None while it is still being rendered."""
     if suffix == "csv":
         return download_sheet(_rows(forms), suffix)
-    made = current_app.extensions.setdefault(__name__, _Shelf()).get(forms, suffix)
-    if made is None:
+    content = current_app.extensions.setdefault(__name__, _Shelf()).get(forms, suffix)
+    if content is None:
         return None
-    kind = "application/pdf" if suffix == "pdf" else XLSX
-    return download(made, f"{TITLE}.{suffix}", kind)
+    media_type = "application/pdf" if suffix == "pdf" else XLSX
+    return download(content, f"{TITLE}.{suffix}", media_type)
 
 
 def _rows(forms: Forms) -> Sheet:
     table = forms.summary[0].tables[0]
-    rows: list[list[Value]] = [[one.text if one.value is None else int(one.value) for one in row] for row in table.rows]
+    rows: list[list[Value]] = [
+        [cell.text if cell.value is None else int(cell.value) for cell in row] for row in table.rows
+    ]
     padding = [""] * (len(table.head[0]) - 2)
     rows += [["", f"{label}: {text}", *padding] for label, text in forms.summary[0].lines if label == CLOSED_EARLY]
-    return Sheet(TITLE, [one.text for one in table.head[0]], rows)
+    return Sheet(TITLE, [cell.text for cell in table.head[0]], rows)
 
 
 def _make(forms: Forms, suffix: str) -> bytes:
@@ -63,25 +71,28 @@ def _make(forms: Forms, suffix: str) -> bytes:
 
 
 class _Shelf:
+    """A cache of report files, which renders one file at a time in a background thread."""
+
     def __init__(self) -> None:
         self._kept: Cache[bytes, Future[bytes]] = Cache(_MOST_KEPT)
         self._latest: Future[bytes] | None = None
         self._thread, self._turn = ThreadPoolExecutor(1, "report"), threading.Lock()
 
     def get(self, forms: Forms, suffix: str) -> bytes | None:
+        """Return a file, or None if it is not ready or the thread is busy with another file."""
         key = hashlib.sha256(orjson.dumps([forms, suffix], default=str)).digest()
         with self._turn:
-            coming = self._kept.get(key)
-            is_new = coming is None
-            if coming is None:
+            future = self._kept.get(key)
+            is_new = future is None
+            if future is None:
                 if self._latest is not None and not self._latest.done():
                     return None
-                coming = self._latest = self._thread.submit(_make, forms, suffix)
-                self._kept.put(key, coming)
-        if not wait([coming], PATIENCE if is_new else 0).done:
+                future = self._latest = self._thread.submit(_make, forms, suffix)
+                self._kept.put(key, future)
+        if not wait([future], PATIENCE if is_new else 0).done:
             return None
-        if error := coming.exception():
+        if error := future.exception():
             self._kept.discard(key)
             log.error("notice_not_printed", exc_info=error)
             abort(503)
-        return coming.result()
+        return future.result()

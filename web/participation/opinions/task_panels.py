@@ -1,4 +1,4 @@
-"""The way to a round's register from its tasks and from the page of its plan."""
+"""Adds a round's progress and links to its register to the pages of its tasks and its plan."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ class LostTopics(NamedTuple):
 
 
 def install_panels(panels: Panels) -> None:
-    """Offer to the task page what this room knows of a task."""
+    """Register this package's panels for the task page."""
     panels.contribute(register_slots, order=1, details=[])
     panels.contribute(books_slots, order=1, details=[])
     panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1, details=[])
@@ -68,7 +68,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def books_slots(read: Reading, task: Task) -> Contribution | None:
-    """Tell whoever signs an invitation or a submission what becomes public, and what personal data is in it."""
+    """Show the signer of an invitation or submission which files become public, and their personal data."""
     published = _edition_to_publish(read, task) if task.ended_at is None else None
     if published is None:
         return None
@@ -105,110 +105,110 @@ def _may_read(read: Reading, document: Document, book: PlanFile) -> bool:
 
 
 def register_slots(read: Reading, task: Task) -> Contribution | None:
-    """How far the answers are and what is left."""
+    """Return the panel that shows the progress of the answers and the remaining steps."""
     step = (task.process_id, task.element_id)
     key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
     if step in _IN_A_ROUND and (round_ := find_round_of_task(read.session, task)):
         key = round_.key
     elif task.element_id in GATED and task.ended_at is None:
         key = _holding_up(read, task.business_key or "")
-    if (opened := _find(read, key)) is None:
+    if (round_page := _find(read, key)) is None:
         return None
-    is_due = task.ended_at is None and step != MINUTES and (opened.is_drafter or opened.may_answer)
+    is_due = task.ended_at is None and step != MINUTES and (round_page.is_drafter or round_page.may_answer)
     context = {
-        "opened": opened,
-        "done": opened.progress(read),
-        "steps": steps_left(read, opened, None if opened.owner else tally(read.session, opened.round))
+        "opened": round_page,
+        "done": round_page.progress(read),
+        "steps": steps_left(read, round_page, None if round_page.owner else tally(read.session, round_page.round))
         if is_due
         else [],
         "request": text(masked_variables(task.process_id, task.variables), "request"),
-        "announces": step == MINUTES and opened.may_work and opened.round.consultation.window_opens_at,
-        "publishes": step == PUBLISHING and not opened.owner,
+        "announces": step == MINUTES and round_page.may_work and round_page.round.consultation.window_opens_at,
+        "publishes": step == PUBLISHING and not round_page.owner,
     }
     return Contribution("opinions/slots/register.html", context)
 
 
 @blueprint.app_template_global()
 def register_of(plan_key: str, number: int) -> Opened | None:
-    """Return a round where the signed-in person may open its register."""
+    """Return a round if the current user may open its register."""
     with reading_at_hand() as read:
         return _find(read, f"{plan_key}/{number}")
 
 
 @blueprint.app_template_global()
 def lost_effects(task: Task, chosen: Lacking | None) -> tuple[list[LostTopics], list[Opened]]:
-    """Return the lost effects in an open task's editions, and for deciders the rounds that cannot be checked."""
-    found, unchecked, submits = [], [], chosen and chosen.field
+    """Return the lost effects in an open task's editions and, for approvers, the rounds that cannot be checked."""
+    lost_topics, unchecked, submits = [], [], chosen and chosen.field
     with reading_at_hand() as read:
         for round_, edition in _rounds_to_check(read, task, chosen):
             statuses = statuses_in(read.session, round_, edition=edition)
             losses = [Loss(effect, status) for effect, status in statuses if status.loss]
             is_unchecked = not submits and any(status.standing is Standing.OTHER_BOOK for _effect, status in statuses)
-            opened = _find(read, round_.key) if losses or is_unchecked else None
-            if opened is None or opened.owner:
+            round_page = _find(read, round_.key) if losses or is_unchecked else None
+            if round_page is None or round_page.owner:
                 continue
             if is_unchecked:
-                unchecked.append(opened)
+                unchecked.append(round_page)
             if losses:
-                found.append(_lost_topics(read, opened, losses))
-    return found, unchecked
+                lost_topics.append(_lost_topics(read, round_page, losses))
+    return lost_topics, unchecked
 
 
 @blueprint.app_template_global()
 def lost_in_edition(plan_key: str, edition: int) -> list[LostTopics]:
     """Return the lost effects in an edition. An older edition has lost none, unless the plan went back to it."""
-    found = []
+    lost_topics = []
     with reading_at_hand() as read:
         for round_ in rounds_with_effects(read.session, [plan_key]):
             is_older = edition < (round_.consultation.amended_number or round_.consultation.edition_number or 0)
             if is_older and edition != current_edition(read.session, round_.document):
                 continue
             losses = losses_in(read.session, round_, edition=edition)
-            if losses and (opened := _find(read, round_.key)) and not opened.owner:
-                found.append(_lost_topics(read, opened, losses))
-    return found
+            if losses and (round_page := _find(read, round_.key)) and not round_page.owner:
+                lost_topics.append(_lost_topics(read, round_page, losses))
+    return lost_topics
 
 
 @blueprint.app_template_global()
 def round_as_public(round_id: int) -> PublicRound:
-    """Return what the public is told about a round."""
+    """Return the public details of a round."""
     with reading_at_hand() as read:
         return as_public(read.session, round_of(read.session, round_id), now=read.now)
 
 
-def _lost_topics(read: Reading, opened: Opened, losses: Sequence[Loss]) -> LostTopics:
-    unexplained = [one.effect.group_id for one in losses if one.status.needs_reason]
-    topics = list(dict.fromkeys([*unexplained, *(one.effect.group_id for one in losses)]))
+def _lost_topics(read: Reading, round_page: Opened, losses: Sequence[Loss]) -> LostTopics:
+    unexplained = [loss.effect.group_id for loss in losses if loss.status.needs_reason]
+    topics = list(dict.fromkeys([*unexplained, *(loss.effect.group_id for loss in losses)]))
     edition = losses[0].status.edition
-    rows = rows_of(read.session, opened.round, OpinionGroup.id.in_(topics[:_MOST_QUOTED]), edition=edition)
-    return LostTopics(opened, edition, len(topics), unexplained, rows)
+    rows = rows_of(read.session, round_page.round, OpinionGroup.id.in_(topics[:_MOST_QUOTED]), edition=edition)
+    return LostTopics(round_page, edition, len(topics), unexplained, rows)
 
 
-def _rounds_to_check(read: Reading, task: Task, chosen: Lacking | None) -> Iterator[tuple[Round, int | None]]:
+def _rounds_to_check(read: Reading, task: Task, submission: Lacking | None) -> Iterator[tuple[Round, int | None]]:
     session, key = read.session, task.business_key
     if task.ended_at is not None or not key:
         return
-    if chosen and chosen.field:
-        for one in rounds_with_effects(session, [key]):
-            if newest := last_edition(session, one.document):
+    if submission and submission.field:
+        for round_ in rounds_with_effects(session, [key]):
+            if newest := last_edition(session, round_.document):
                 yield (
-                    one,
-                    min(chosen.edition or newest.number, newest.number)
-                    if may_draft(current_user, one.document)
+                    round_,
+                    min(submission.edition or newest.number, newest.number)
+                    if may_draft(current_user, round_.document)
                     else None,
                 )
     elif task.element_id in GATED:
-        yield from ((one, None) for one in rounds_with_effects(session, [key]))
+        yield from ((round_, None) for round_ in rounds_with_effects(session, [key]))
     elif editions := editions_before(session, task):
-        yield from ((one, editions[one.document.plan_key]) for one in rounds_in_doubt(session, editions))
+        yield from ((round_, editions[round_.document.plan_key]) for round_ in rounds_in_doubt(session, editions))
 
 
 def _holding_up(read: Reading, plan_key: str) -> str:
-    """Return the key of the unfinished round for which the gate is likeliest to refuse a plan; empty where none."""
-    rounds = (one for one in open_rounds(read.session, plan_key) if not goes_unpublished(read.session, one))
-    counted = {one.key: tally(read.session, one) for one in rounds}
-    owing = [key for key, found in counted.items() if found.to_account_for]
-    return max(owing, key=lambda key: counted[key].held + counted[key].unanswered, default="")
+    """Return the key of the unfinished round that is most likely to block a plan, or an empty string."""
+    rounds = (round_ for round_ in open_rounds(read.session, plan_key) if not goes_unpublished(read.session, round_))
+    counts_by_key = {round_.key: tally(read.session, round_) for round_ in rounds}
+    candidates = [key for key, counts in counts_by_key.items() if counts.to_account_for]
+    return max(candidates, key=lambda key: counts_by_key[key].held + counts_by_key[key].unanswered, default="")
 
 
 def _find(read: Reading, key: str) -> Opened | None:

@@ -1,4 +1,4 @@
-"""The rounds of a person, and the desk of one: what is left, by when, and the way to the next thing to do."""
+"""The list of a user's rounds, and the overview of a round with its remaining work and due date."""
 
 from __future__ import annotations
 
@@ -24,48 +24,54 @@ from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGro
 @blueprint.get("/opinions")
 @signed_in
 def index() -> str:
-    """List the rounds that somebody may open, those at work first."""
-    actor, seen = current_user.actor, sight()
-    given = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
-    own = seen.of_units() if looks_from_above(actor.capacity) else Document.unit == (seen.seat or seen.home)
-    wanted = (
-        select(Consultation, Document, own.label("own"))
+    """List the rounds that the user may open, with those in progress first."""
+    actor, visibility = current_user.actor, sight()
+    is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
+    is_own_plan = (
+        visibility.of_units()
+        if looks_from_above(actor.capacity)
+        else Document.unit == (visibility.seat or visibility.home)
+    )
+    query = (
+        select(Consultation, Document, is_own_plan.label("own"))
         .join(Document, Document.id == Consultation.document_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
-        .where(own | given)
+        .where(is_own_plan | is_assigned)
     )
     with reading() as read:
-        part = offset_page("page", read.session.scalars(select(func.count()).select_from(wanted.subquery())).one())
-        ordered = wanted.order_by(Consultation.closed_at.is_not(None), Consultation.id.desc())
-        rounds = read.session.execute(ordered.offset(part.offset).limit(PAGE_SIZE)).all()
-        done = listing.progress(read.session, [one.id for one, _plan, is_own in rounds if is_own])
-        done |= listing.progress(read.session, [one.id for one, _plan, is_own in rounds if not is_own], actor.groups)
-        shown = {"rounds": rounds, "part": part, "done": done, "now": read.now}
-        return render_template("opinions/index.html", place_of=place_of, **shown)
+        page = offset_page("page", read.session.scalars(select(func.count()).select_from(query.subquery())).one())
+        ordered = query.order_by(Consultation.closed_at.is_not(None), Consultation.id.desc())
+        rounds = read.session.execute(ordered.offset(page.offset).limit(PAGE_SIZE)).all()
+        progress = listing.progress(read.session, [consultation.id for consultation, _plan, is_own in rounds if is_own])
+        progress |= listing.progress(
+            read.session, [consultation.id for consultation, _plan, is_own in rounds if not is_own], actor.groups
+        )
+        context = {"rounds": rounds, "part": page, "done": progress, "now": read.now}
+        return render_template("opinions/index.html", place_of=place_of, **context)
 
 
 @blueprint.get(ROUND)
 @signed_in
 def desk(cycle: str, unit: str, number: int) -> str:
-    """Say what is left to do in a round, above its topics."""
+    """Show what is left to do in a round, above its topics."""
     with reading() as read:
-        opened = open_round(read, cycle, unit, number, or_owner=True)
-        session, round_ = read.session, opened.round
-        counted, task = None if opened.owner else tally(session, round_), task_of(read, opened)
-        steps = steps_left(read, opened, counted)
-        first = min(steps, key=lambda one: one.is_delegated, default=None)
-        part = offset_page("page", listing.count_topics(session, round_, *opened.own_groups))
+        round_page = open_round(read, cycle, unit, number, or_owner=True)
+        session, round_ = read.session, round_page.round
+        counts, task = None if round_page.owner else tally(session, round_), task_of(read, round_page)
+        steps = steps_left(read, round_page, counts)
+        next_step = min(steps, key=lambda step: step.is_delegated, default=None)
+        page = offset_page("page", listing.count_topics(session, round_, *round_page.own_groups))
         is_offered = task and task.is_offered_to(current_user.person_id, current_user.actor.groups)
-        return opened.render(
+        return round_page.render(
             "desk.html",
-            heading=by_when(first.words, opened, task) if first else "",
-            first=first,
+            heading=by_when(next_step.words, round_page, task) if next_step else "",
+            first=next_step,
             steps=steps,
-            counted=counted,
-            done=opened.progress(read),
-            topics=listing.topics(session, round_, *opened.own_groups, skip=part.offset, limit=PAGE_SIZE),
-            part=part,
-            owners={} if opened.owner else owners_of(read, round_),
+            counted=counts,
+            done=round_page.progress(read),
+            topics=listing.topics(session, round_, *round_page.own_groups, skip=page.offset, limit=PAGE_SIZE),
+            part=page,
+            owners={} if round_page.owner else owners_of(read, round_),
             task=task,
             task_url=url_for("tasks.show", task_id=task.id) if task and is_offered else "",
             now=read.now,

@@ -1,4 +1,4 @@
-"""A unit's staff and those above it read its partnerships, and its planners keep them."""
+"""The access table of partnerships. Staff at or above a unit read them, and its planners edit them."""
 
 from __future__ import annotations
 

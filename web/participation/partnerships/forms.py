@@ -43,7 +43,7 @@ _PARTNER_SECTORS = {code: name for code, name in SECTORS.items() if code != "cit
 
 
 class CommitmentRow(FieldSet):
-    """What one partner gives."""
+    """The fields of one partner's commitment."""
 
     id = RowId()
     partner = Text(_l("Partner organisation"), limit=200)
@@ -101,7 +101,10 @@ class AgreementFields(Form):
     def adapt(
         self, read: Reading, unit: str, known: Mapping[str, Target], *, is_signed: bool, owners: Sequence[Unit] = ()
     ) -> None:
-        """Offer a unit's issues, projects and offices. `known` and `owners` add those that are no longer offered."""
+        """Offer a unit's issues, projects and offices as choices.
+
+        `extra_targets` and `owners` add choices that would otherwise no longer be offered.
+        """
         self.change("commitments.amount", usual=_LARGE_PLEDGE)
         offices = [*owners_of(read.session, unit).values(), *owners]
         targets = {**known, **targets_of(read.session, unit)}
@@ -137,15 +140,15 @@ class NewAgreementForm(AgreementFields):
     def __init__(self, read: Reading, unit: str, offer: Offer | None, about: str | None, *, is_signed: bool) -> None:
         row: dict[str, object] = {"gives": "cash", "about": about}
         initial: dict[str, object] = {"kind": Kind.MOU, "commitments": [row], "propose": "" if is_signed else "1"}
-        known = {}
+        extra_targets = {}
         if offer:
-            known = {offer.about: Target(offer.about_name)}
+            extra_targets = {offer.about: Target(offer.about_name)}
             row |= {"partner": offer.organisation, "description": " ".join(offer.text.split()), "about": offer.about}
             row |= {"amount": offer.amount} if offer.amount else {"gives": "kind"}
             kind = Kind.CO_INVESTMENT if offer.amount else Kind.IN_KIND
             initial |= {"title": offer.about_name, "kind": kind, "offer": offer.id}
         super().__init__(initial)
-        self.adapt(read, unit, known, is_signed=is_signed)
+        self.adapt(read, unit, extra_targets, is_signed=is_signed)
 
 
 class EditAgreementForm(AgreementFields, EditForm[Partnership]):
@@ -157,9 +160,9 @@ class EditAgreementForm(AgreementFields, EditForm[Partnership]):
     def __init__(self, read: Reading, partnership: Partnership) -> None:
         super().__init__(partnership)
         self.is_signed = partnership.state == State.ACTIVE
-        known = {row.about: Target(row.about_name) for row in partnership.commitments if row.about}
+        extra_targets = {row.about: Target(row.about_name) for row in partnership.commitments if row.about}
         owners = [row.owner for row in partnership.commitments if row.owner]
-        self.adapt(read, partnership.unit, known, is_signed=self.is_signed, owners=owners)
+        self.adapt(read, partnership.unit, extra_targets, is_signed=self.is_signed, owners=owners)
         if not self.is_signed:
             self.omit("reason")
 

@@ -21,7 +21,7 @@ from workflows.participation.partnerships.tasks import COMMITMENT
 
 
 def install_panels(panels: Panels) -> None:
-    """Register the contributions."""
+    """Register the partnership panel for task pages, and the section for budget projects."""
     panels.contribute(_slots, order=0, details=["about", "documents"])
     add_project_section("partnerships/_section.html", _section)
 
@@ -49,7 +49,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None:
-    """Show an offer to the planners, and without its contact details to those who got a step that the office added."""
+    """Show an offer to the planners. The assignees of a custom step see it without the contact details."""
     access = current_access(PlanningOfficeAccess)
     is_planner = access.may_write(offer.unit)
     if not is_planner and not task.is_offered_to(present_user().actor.id, access.groups):
@@ -60,8 +60,8 @@ def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None
 
 
 def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    wanted = queries.signed(frame.year.unit, [project.uid])
-    if not (totals := queries.totals_of(read.session, wanted)):
+    condition = queries.signed(frame.year.unit, [project.uid])
+    if not (totals := queries.totals_of(read.session, condition)):
         return None
-    rows = read.session.scalars(queries.commitments(wanted).limit(PAGE_SIZE)).all()
+    rows = read.session.scalars(queries.commitments(condition).limit(PAGE_SIZE)).all()
     return {"totals": totals, "rows": rows, "today": day_of(read.now), "about": project.uid}

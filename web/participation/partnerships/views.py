@@ -54,11 +54,16 @@ def index(unit: str) -> str:
         query = select(Partnership).filter_by(unit=unit).options(selectinload(Partnership.all_commitments))
         rows, page = _page(read, Partnership, query)
         return render_template(
-            "partnerships/index.html", frame=frame, rows=rows, page=page, today=today,
-            totals=queries.totals_of(session, queries.signed(unit)), late=queries.late_count(session, unit, today),
+            "partnerships/index.html",
+            frame=frame,
+            rows=rows,
+            page=page,
+            today=today,
+            totals=queries.totals_of(session, queries.signed(unit)),
+            late=queries.late_count(session, unit, today),
             offers=sum(offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)),
             may_write=current_access(PlanningOfficeAccess).may_write(unit),
-        )  # fmt: skip
+        )
 
 
 @blueprint.get(f"{_UNIT}/commitments")
@@ -69,14 +74,14 @@ def commitments(unit: str) -> str:
     if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
         abort(404)
     with reading() as read:
-        wanted, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)
+        condition, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)
         if year:
-            wanted &= queries.in_year(unit, year)
+            condition &= queries.in_year(unit, year)
         if request.args.get("late"):
-            wanted &= queries.is_late(today)
-        rows, page = _page(read, Commitment, queries.commitments(wanted))
-        shown = {"rows": rows, "page": page, "totals": queries.totals_of(read.session, wanted)}
-        return render_template("partnerships/commitments.html", frame=frame, today=today, year=year, **shown)
+            condition &= queries.is_late(today)
+        rows, page = _page(read, Commitment, queries.commitments(condition))
+        context = {"rows": rows, "page": page, "totals": queries.totals_of(read.session, condition)}
+        return render_template("partnerships/commitments.html", frame=frame, today=today, year=year, **context)
 
 
 @blueprint.route(f"{_UNIT}/new", methods=["GET", "POST"])
@@ -135,7 +140,7 @@ def show(partnership_id: int) -> str:
 
 
 def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | None:
-    """Return the person's other position, if that one follows a commitment."""
+    """Return another position of the user that has an open commitment's task, if there is one."""
     access = current_access(PlanningOfficeAccess)
     owed = (row for row in partnership.commitments if row.is_open and not queries.may_deliver(row, access))
     tasks = next((COMMITMENT.open_tasks(read, commitment) for commitment in owed), [])
@@ -236,20 +241,23 @@ def offer_list(unit: str) -> ResponseReturnValue:
         flash(_("The record is saved."), "done")
         return redirect(url_for(".offer_list", unit=unit), code=303)
     with reading() as read:
-        shown = Offer.decided_at.is_not(None) if request.args.get("decided") else Offer.decided_at.is_(None)
-        rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(shown))
+        condition = Offer.decided_at.is_not(None) if request.args.get("decided") else Offer.decided_at.is_(None)
+        rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(condition))
         return render_template(
-            "partnerships/offers.html", frame=unit_frame(unit), rows=rows, page=page,
+            "partnerships/offers.html",
+            frame=unit_frame(unit),
+            rows=rows,
+            page=page,
             blocks=waiting_blocks(read, offers.OFFER, rows),
             held=offers.count(read.session, unit, OfferState.HELD),
-        )  # fmt: skip
+        )
 
 
 def _page(read: Reading, model: type[Row], query: Select[Row]) -> tuple[list[Row], CursorPage]:
     if before := int_cursor("before"):
         query = query.where(model.id < before)
-    found = read.session.scalars(query.order_by(None).order_by(model.id.desc()).limit(PAGE_SIZE + 1)).all()
-    rows, page = cursor_page("before", found, PAGE_SIZE, lambda one: one.id)
+    fetched = read.session.scalars(query.order_by(None).order_by(model.id.desc()).limit(PAGE_SIZE + 1)).all()
+    rows, page = cursor_page("before", fetched, PAGE_SIZE, lambda row: row.id)
     return list(rows), page
 
 

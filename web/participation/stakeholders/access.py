@@ -1,4 +1,8 @@
-"""A unit's staff and those above it read its participation records. Its planners and committee secretary keep them."""
+"""The access table of the stakeholder register.
+
+The staff of a unit and of the units above it can read its participation records. Its planners and committee secretary
+can edit them.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ WRITERS: Final = WRITER_ROLES & PROVINCE
 
 
 def write_lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the answers to a request that only the province's planners and committee secretary may make."""
+    """Return the access rules of a route that only the province's planners and committee secretary may use."""
     return (Line(Thing.KNOWN, {answer: WRITERS, Answer.FORBIDDEN: READERS - WRITERS}, Answer.UNKNOWN), READ_LINES[1])
 
 

@@ -28,7 +28,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 @signed_in
 def new(unit: str) -> ResponseReturnValue:
-    """Ask for a new organisation."""
+    """Show the form for a new organisation."""
     return _new_entry(unit)
 
 
@@ -52,7 +52,7 @@ def save(unit: str, office: str) -> ResponseReturnValue:
 
 @signed_in
 def remove(unit: str, office: str) -> Response:
-    """Take an organisation off the register."""
+    """Remove an organisation from the register."""
     with unit_of_work() as uow:
         commands.remove(uow, unit, office, reason=request.form.get("reason", ""))
     return _done(unit, _("Removed from the register"))

@@ -26,7 +26,7 @@ from workflows.participation.stakeholders.register import MAX_LENGTH
 
 
 class OrganisationFields(Form):
-    """What the register holds about an organisation."""
+    """The fields of an organisation in the register."""
 
     name = Text(FIELDS["name"], limit=MAX_LENGTH)
     sector = Choice(FIELDS["sector"], SECTORS)
@@ -81,7 +81,7 @@ class EditOrganisationForm(OrganisationFields, EditForm[Stakeholder]):
 
 
 class MergeForm(Form):
-    """Chooses a duplicate and the entry that stays. It proposes the office from which it was opened."""
+    """The form that selects a duplicate and its target. It preselects the office from which it was opened."""
 
     duplicate = Choice[str](
         _l("Duplicate entry"),
@@ -98,9 +98,9 @@ class MergeForm(Form):
         names = {code: entry.name for code, entry in entries.items()}
         initial = {}
         if entry := entries.get(office):
-            own, other = ("duplicate", "kept") if office in duplicates else ("kept", "duplicate")
+            office_field, other_field = ("duplicate", "kept") if office in duplicates else ("kept", "duplicate")
             similar = similar_offices(entry.name, names if office in duplicates else duplicates, entry.province)
-            initial = {own: office, other: next(iter(similar), "")}
+            initial = {office_field: office, other_field: next(iter(similar), "")}
         super().__init__(initial)
         self.change("duplicate", choices=duplicates)
         self.change("kept", choices=names)
@@ -109,22 +109,22 @@ class MergeForm(Form):
     def questions(self, read: Reading, /) -> list[str]:
         """Preview the merge, unless the command is going to refuse it."""
         duplicate = read.session.get_one(Unit, self.duplicate)
-        kept = read.session.get_one(Unit, self.kept)
-        if not can_merge(read.session, duplicate, kept):
+        target = read.session.get_one(Unit, self.kept)
+        if not can_merge(read.session, duplicate, target):
             return []
-        counts = merge_counts(read.session, duplicate, kept)
+        counts = merge_counts(read.session, duplicate, target)
         counts["budget_project"] = count_owned_projects(read.session, duplicate.code)
         moved = [f"{label}: {counts[kind]:,}" for kind, label in MERGED_RECORDS.items() if counts.get(kind)]
         summary = _(
             "“%(duplicate)s” will be closed, and “%(kept)s” will replace it. You cannot undo this.",
             duplicate=duplicate.name_th,
-            kept=kept.name_th,
+            kept=target.name_th,
         )
         return [summary, *(moved or [_("No projects or other records will move.")])]
 
 
 class QuotasForm(EditForm[Mapping[str, int]]):
-    """The least number of invitees from each group. An empty field means none."""
+    """The minimum number of invitees from each group. An empty field means no minimum."""
 
     def __init__(self, unit: str, quotas: Mapping[str, int]) -> None:
         super().__init__(quotas)

@@ -33,7 +33,7 @@ from workflows.participation.stakeholders.register import Register
 
 
 class StakeholderImporter(TableImporter):
-    """Imports for those who keep a province's register."""
+    """The importer of stakeholder lists, for users who may edit a province's register."""
 
     kind = ImportKind.STAKEHOLDERS
     title = _l("Import a stakeholder list")
@@ -90,15 +90,19 @@ class StakeholderImporter(TableImporter):
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> Page:
-        left = imports.file_of(stored)
-        has_rejected = bool(left.lines) or any(map(_is_loss, left.findings))
+        remainder = imports.file_of(stored)
+        has_rejected = bool(remainder.lines) or any(map(_is_loss, remainder.findings))
         return Page("stakeholders/result.html", {"outcome": outcome_of(stored), "has_rejected": has_rejected})
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         review, findings = self._review(read, stored)
-        rows = [(one.at, one.name, str(labels.STATUSES[one.status])) for one in review.rows if one.status in REJECTED]
-        rows += [(one.at, one.text, finding_words(one)) for one in findings if one.at and _is_loss(one)]
+        rows = [(row.at, row.name, str(labels.STATUSES[row.status])) for row in review.rows if row.status in REJECTED]
+        rows += [
+            (finding.at, finding.text, finding_words(finding))
+            for finding in findings
+            if finding.at and _is_loss(finding)
+        ]
         return pages.reasons_workbook(rows)
 
     def _review(self, read: Reading, stored: StoredImport) -> tuple[Review, list[Finding]]:
@@ -107,7 +111,8 @@ class StakeholderImporter(TableImporter):
         review = Review(Register(read.session, self.scope), file.lines)
         findings = dict.fromkeys([*file.findings, *review.findings])
         return review, [
-            replace(one, field=str(labels.FIELDS[one.field])) if one.field in labels.FIELDS else one for one in findings
+            replace(finding, field=str(labels.FIELDS[finding.field])) if finding.field in labels.FIELDS else finding
+            for finding in findings
         ]
 
 
@@ -124,7 +129,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 @signed_in
 def upload(unit: str) -> str:
-    """Ask for the list."""
+    """Show the form for uploading a list."""
     return pages.upload_page(StakeholderImporter(writable_frame(unit).unit))
 
 

@@ -40,7 +40,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 
 def install_panels(panels: Panels) -> None:
-    """Suggest the register as it is now, and tell the planner and the signer who is missing."""
+    """Register the panels that suggest invitees from the register and show who is missing."""
     panels.add_news(*MEETING, _suggested)
     panels.contribute(_slots, order=40, details=[])
 
@@ -52,15 +52,20 @@ def invitees(unit: str, consultation_id: int) -> str:
     with reading() as read:
         consultation, task = _find(read, unit, consultation_id)
         names, previous = Names(read.session, unit, read.now), previous_consultation(read.session, consultation)
-        sent = {one.name: one.sector for one in invitations_of(read.session, consultation)}
-        invited = _invited(read, task) if task else sent
+        issued = {invitation.name: invitation.sector for invitation in invitations_of(read.session, consultation)}
+        invited = _invited(read, task) if task else issued
         planning = task if task and frame.may_write and _plans(read, task) else None
         draft = find_draft(read.session, planning.id) if planning else None
         return render_template(
-            "stakeholders/invitees.html", frame=frame, names=names, task=planning,
-            coverage=coverage_of(read.session, names, invited, previous), chosen=set(map(names.identity, invited)),
-            others=[name for name in invited if not names.find(name)], draft_version=draft.version if draft else 0,
-        )  # fmt: skip
+            "stakeholders/invitees.html",
+            frame=frame,
+            names=names,
+            task=planning,
+            coverage=coverage_of(read.session, names, invited, previous),
+            chosen=set(map(names.identity, invited)),
+            others=[name for name in invited if not names.find(name)],
+            draft_version=draft.version if draft else 0,
+        )
 
 
 @signed_in
@@ -74,9 +79,13 @@ def choose(unit: str, consultation_id: int) -> Response:
             raise InviteesFixed
         task, names = claim_for_work(uow, task.id), Names(uow.session, unit, uow.now)
         ticked, added, cleared = set(request.form.getlist("office")), request.form.get("all"), request.form.get("none")
-        chosen = (one for one in names.entries if one.sector == added or (one.code in ticked and one.sector != cleared))
+        chosen = (
+            entry
+            for entry in names.entries
+            if entry.sector == added or (entry.code in ticked and entry.sector != cleared)
+        )
         others = {name: sector for name, sector in _invited(uow, task).items() if not names.find(name)}
-        invited = {one.name: one.sector for one in chosen} | others
+        invited = {entry.name: entry.sector for entry in chosen} | others
         _save(uow, task, invited)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
     if sector := added or cleared:
@@ -89,17 +98,19 @@ def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
     if form is None:
         raise InviteesFixed
     panels = composition().panels
-    shown = form.open(panels.variables(uow, task), draft.typed if draft else None, proposed=panels.proposed(uow, task))
-    inputs = form.keep_declared(next(shown.walk()).shown)
-    typed = {name: values for name, values in inputs.items() if not name.startswith(_LIST)}
+    bound_form = form.open(
+        panels.variables(uow, task), draft.typed if draft else None, proposed=panels.proposed(uow, task)
+    )
+    inputs = form.keep_declared(next(bound_form.walk()).shown)
+    draft_values = {name: values for name, values in inputs.items() if not name.startswith(_LIST)}
     for number, (name, sector) in enumerate(invited.items()):
-        typed.setdefault(f"{_LIST}row", []).append(f"n{number}")
-        typed |= {f"{_LIST}n{number}:name": [name], f"{_LIST}n{number}:sector": [sector]}
+        draft_values.setdefault(f"{_LIST}row", []).append(f"n{number}")
+        draft_values |= {f"{_LIST}n{number}:name": [name], f"{_LIST}n{number}:sector": [sector]}
     try:
         save_draft(
             uow.session,
             task.id,
-            typed,
+            draft_values,
             person_id=uow.actor.id,
             version=sent_version(request.form),
             force=False,
@@ -111,13 +122,13 @@ def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
 
 def _find(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation, Task | None]:
     """Return a unit's consultation, and the open task that plans its meeting or signs its invitation."""
-    found = read.session.get(Consultation, consultation_id) if consultation_id < 2**63 else None
-    if found is None or read.session.get_one(Document, found.document_id).unit != unit:
+    consultation = read.session.get(Consultation, consultation_id) if consultation_id < 2**63 else None
+    if consultation is None or read.session.get_one(Document, consultation.document_id).unit != unit:
         abort(404)
-    for step in (MEETING[1], INVITING) if found.process_instance_id else ():
-        for task in read.tasks.find(TaskFilter(instance_id=str(found.process_instance_id), element_id=step)):
-            return found, read.tasks.get(task.id)
-    return found, None
+    for step in (MEETING[1], INVITING) if consultation.process_instance_id else ():
+        for task in read.tasks.find(TaskFilter(instance_id=str(consultation.process_instance_id), element_id=step)):
+            return consultation, read.tasks.get(task.id)
+    return consultation, None
 
 
 def _plans(read: Reading, task: Task) -> bool:
@@ -125,11 +136,13 @@ def _plans(read: Reading, task: Task) -> bool:
 
 
 def _invited(read: Reading, task: Task) -> dict[str, str]:
-    """Return the sectors by name from the planner's draft, or else from the submitted or suggested list."""
+    """Return each invitee's sector by name, from the planner's draft or else the submitted or suggested list."""
     if _plans(read, task) and (draft := find_draft(read.session, task.id)):
-        typed = {name.removeprefix(_LIST): tidy(values[0]) for name, values in draft.typed.items() if values}
+        draft_values = {name.removeprefix(_LIST): tidy(values[0]) for name, values in draft.typed.items() if values}
         numbers = draft.typed.get(f"{_LIST}row", ())
-        return {name: typed.get(f"{row}:sector", "") for row in numbers if (name := typed.get(f"{row}:name"))}
+        return {
+            name: draft_values.get(f"{row}:sector", "") for row in numbers if (name := draft_values.get(f"{row}:name"))
+        }
     if meeting := mapping(task.variables.get("meeting")):
         listed = meeting.get("invitations")
     else:
@@ -143,20 +156,21 @@ def _consultation(read: Reading, task: Task) -> tuple[Consultation, str] | None:
 
 
 def _suggested(read: Reading, task: Task) -> dict[str, object]:
-    if (found := _consultation(read, task)) is None:
+    if (consultation_and_unit := _consultation(read, task)) is None:
         return {}
     return {
         "suggested": [
-            {"sector": one.sector, "name": one.name} for one in stakeholders(read.session, found[1], read.now)
+            {"sector": entry.sector, "name": entry.name}
+            for entry in stakeholders(read.session, consultation_and_unit[1], read.now)
         ]
     }
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    found = _consultation(read, task) if task.element_id in (MEETING[1], INVITING) else None
-    if found is None or not current_access(ParticipationAccess).may_read(found[1]):
+    consultation_and_unit = _consultation(read, task) if task.element_id in (MEETING[1], INVITING) else None
+    if consultation_and_unit is None or not current_access(ParticipationAccess).may_read(consultation_and_unit[1]):
         return None
-    consultation, unit = found
+    consultation, unit = consultation_and_unit
     names, previous = Names(read.session, unit, read.now), previous_consultation(read.session, consultation)
     context = {
         "coverage": coverage_of(read.session, names, _invited(read, task), previous),

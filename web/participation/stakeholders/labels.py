@@ -62,7 +62,7 @@ MERGED_RECORDS: Final = {
 
 
 def value_label(field: str, value: str) -> str:
-    """Return a stored value as people read it."""
+    """Return the label of a stored value."""
     if field == "district":
         return district_names(value.rpartition("-")[0]).get(value, "")
     return str(GROUPS.get(value, "")) if field in {"sector", "kind"} else value

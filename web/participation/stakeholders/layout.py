@@ -28,7 +28,7 @@ class UnitFrame:
 
     @property
     def may_write(self) -> bool:
-        """Whether the user keeps the unit's records."""
+        """Whether the user may edit the unit's records."""
         return self.access.may_write(self.unit)
 
     @property
@@ -38,14 +38,14 @@ class UnitFrame:
 
 
 def unit_frame(unit: str) -> UnitFrame:
-    """Return the frame of a unit that the user may read. Any other gives 404."""
+    """Return the frame of a unit, or respond with 404 if the user may not read it."""
     access = current_access(ParticipationAccess)
     access.require_read(unit)
     return UnitFrame(unit, access)
 
 
 def writable_frame(unit: str) -> UnitFrame:
-    """Return the frame of a unit whose records the user keeps. Its other readers get 403."""
+    """Return the frame of a unit whose records the user may edit. A user who may only read gets 403."""
     frame = unit_frame(unit)
     frame.access.require_write(unit)
     return frame

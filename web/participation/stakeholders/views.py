@@ -41,9 +41,9 @@ def index() -> Response | str:
     """Open the user's own unit, or list the units that they may read."""
     access = current_access(ParticipationAccess)
     units = {code: name for code, name in served_choices(clusters_too=True) if access.may_read(code)}
-    own = units.keys() & {split_group(one)[1] for one in access.groups} or set(units)
-    if len(own) == 1:
-        return redirect(url_for(".register", unit=min(own)), 303)
+    candidates = units.keys() & {split_group(position)[1] for position in access.groups} or set(units)
+    if len(candidates) == 1:
+        return redirect(url_for(".register", unit=min(candidates)), 303)
     return render_template("participation/index.html", units=units)
 
 
@@ -54,15 +54,15 @@ def register(unit: str) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         entries, provinces = _entries(read, unit), provinces_of(read.session, unit, read.now)
-    found = _filtered(entries)
+    matches = _filtered(entries)
     return render_template(
         "stakeholders/register.html",
         frame=frame,
-        entries=found,
-        page=offset_page("page", len(found)),
+        entries=matches,
+        page=offset_page("page", len(matches)),
         options=labels.options(provinces),
         is_province=unit in provinces,
-        counts=Counter(value for one in entries for value in (one.sector, one.kind, one.district)),
+        counts=Counter(value for entry in entries for value in (entry.sector, entry.kind, entry.district)),
         filters={
             key: request.args[key] for key in ("q", "sector", "kind", "district", "removed") if request.args.get(key)
         },
@@ -79,7 +79,7 @@ def export(unit: str, form: str) -> Response:
     fields = [field for field in labels.FIELDS if frame.may_write or field not in CONTACT_FIELDS]
     with reading() as read:
         entries = _filtered(_entries(read, unit))
-    rows = [[labels.value_label(field, getattr(one, field)) for field in fields] for one in entries]
+    rows = [[labels.value_label(field, getattr(entry, field)) for field in fields] for entry in entries]
     return download_sheet(Sheet(_("Stakeholders"), [str(labels.FIELDS[field]) for field in fields], rows), form)
 
 
@@ -88,11 +88,11 @@ def _entries(read: Reading, unit: str) -> list[Stakeholder]:
 
 
 def _filtered(entries: Sequence[Stakeholder]) -> list[Stakeholder]:
-    sought = fold(in_full(request.args.get("q", "")[:100])).split()
-    wanted = {field: value for field in ("sector", "kind", "district") if (value := request.args.get(field))}
+    search_terms = fold(in_full(request.args.get("q", "")[:100])).split()
+    filters = {field: value for field in ("sector", "kind", "district") if (value := request.args.get(field))}
     return [
-        one
-        for one in entries
-        if all(getattr(one, field) == value for field, value in wanted.items())
-        and all(word in fold(in_full(one.name)) for word in sought)
+        entry
+        for entry in entries
+        if all(getattr(entry, field) == value for field, value in filters.items())
+        and all(word in fold(in_full(entry.name)) for word in search_terms)
     ]

@@ -64,7 +64,7 @@ def typing_sheet(survey_id: int) -> Response:
     """Send an empty table with a column for each question of the paper form."""
     with reading() as read, force_locale("th"):
         questions = _paper_questions(open_survey(read, survey_id)[0])
-    headings = [NUMBER_HEADING, *(f"{number}. {one.text}" for number, one in enumerate(questions, 1))]
+    headings = [NUMBER_HEADING, *(f"{number}. {question.text}" for number, question in enumerate(questions, 1))]
     return download_sheet(Sheet(f"survey-{survey_id}-paper", headings, []), "xlsx")
 
 
@@ -88,10 +88,10 @@ def export(survey_id: int) -> Response:
         for invited, name in AUDIENCES.items():
             results = Results(read.session, survey, invited=invited)
             sheets.append(Sheet(str(name), headings, list(_rows(survey, results))))
-            for one in filter(results.total, results.questions):
+            for question in filter(results.total, results.questions):
                 texts += (
-                    [str(name), one.text, *row]
-                    for row in read.session.execute(written_answers(survey, one.key, invited=invited))
+                    [str(name), question.text, *row]
+                    for row in read.session.execute(written_answers(survey, question.key, invited=invited))
                 )
     sheets.append(Sheet(_("Written answers"), [_("Group"), _("Question"), _("Answer given"), _("Times given")], texts))
     return download(as_workbook(sheets), f"survey-{survey_id}-results.xlsx", XLSX)
@@ -101,15 +101,15 @@ def _rows(survey: Survey, results: Results) -> Iterator[list[Value]]:
     for question in results.questions:
         if total := results.total(question):
             for heading, rows in [("", [(_("All"), total)]), *group_tables(survey, results.breakdown(question))]:
-                for name, one in rows:
+                for name, tally in rows:
                     for option in total.ranked:
-                        figures = (one.counts[option], one.percent(option), one.average)
-                        yield [question.text, heading, name, one.answered, question.label(option), *figures]
+                        figures = (tally.counts[option], tally.percent(option), tally.average)
+                        yield [question.text, heading, name, tally.answered, question.label(option), *figures]
 
 
 def _paper_questions(survey: Survey) -> list[Question]:
     return [
         *survey.questions,
         Question(0, _("District"), QuestionKind.SINGLE, tuple(districts_of(survey.unit).values())),
-        Question(0, _("Sector"), QuestionKind.SINGLE, tuple(str(SECTORS[one]) for one in SECTOR_ORDER)),
+        Question(0, _("Sector"), QuestionKind.SINGLE, tuple(str(SECTORS[sector]) for sector in SECTOR_ORDER)),
     ]

@@ -59,7 +59,7 @@ class SettingsForm(SurveyForm):
 
 
 class QuestionForm(SurveyForm):
-    """One question. The key 0 stands for a new one."""
+    """The form for one question. The key 0 means a new question."""
 
     merges = False  # The options belong to the wording and the type of the question.
 
@@ -104,7 +104,10 @@ class QuestionForm(SurveyForm):
             raise QuestionRemoved
 
     def _is_removed_from(self, survey: Survey) -> bool:
-        """Tell whether the submitted page showed a question that is gone. Without versions, it is just not found."""
+        """Return whether the submitted page showed a question that has since been removed.
+
+        For a legacy page that sends only a revision, such a question is treated as not found instead.
+        """
         return self.revision is None and self.key not in {0, *(question.key for question in survey.questions)}
 
     def question(self) -> Question:
@@ -116,7 +119,7 @@ class PeriodForm(SurveyForm):
     """The last day of a survey. A survey that is not open gets a suggestion."""
 
     name_prefix = "v:"
-    merges = False  # Saving opens the survey, so a colleague's closing day must not be saved in passing.
+    merges = False  # Saving opens the survey, so a colleague's closing day must not be merged in silently.
 
     last_day = Day(_l("Last day for replies"), within={"earliest": years_away(0), "latest": years_away(2)})
     close = Button()

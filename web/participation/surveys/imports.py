@@ -57,8 +57,10 @@ class ReplyImporter(Importer):
 
     @override
     def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
-        chosen = int_cursor("survey", request.form)
-        survey = (read.session.scalar(surveys_of(self.scope).filter_by(id=chosen)) or abort(404)) if chosen else None
+        survey_id = int_cursor("survey", request.form)
+        survey = (
+            (read.session.scalar(surveys_of(self.scope).filter_by(id=survey_id)) or abort(404)) if survey_id else None
+        )
         return read_file(read.session, file, self.scope, survey)
 
     @override
@@ -68,8 +70,8 @@ class ReplyImporter(Importer):
         preview = Preview(read.session, stored)
         targets = {"": _("Skip this column"), DISTRICT: _("District"), SECTOR: _("Sector")}
         targets |= {kind.value: f"{_('Add a question')}: {name}" for kind, name in labels.KINDS.items()}
-        for number, one in enumerate(preview.survey.questions if preview.survey else (), 1):
-            targets[str(one.key)] = f"{_('Question number')} {number}: {shortened(one.text, 80)}"
+        for number, question in enumerate(preview.survey.questions if preview.survey else (), 1):
+            targets[str(question.key)] = f"{_('Question number')} {number}: {shortened(question.text, 80)}"
         return Page("surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets})
 
     @override
@@ -93,7 +95,7 @@ class ReplyImporter(Importer):
 @blueprint.get(f"{UNIT}/import")
 @signed_in
 def upload(unit: str) -> str:
-    """Ask for a file of replies."""
+    """Show the form for uploading a file of replies."""
     return pages.upload_page(ReplyImporter(unit))
 
 

@@ -42,10 +42,16 @@ def invitees(survey_id: int) -> str:
             offset_page("page", len(replied), size=_PAGE_SIZE),
         )
         return render_template(
-            "surveys/invitees.html", frame=frame, survey=survey, page=page, replied=sum(replied.values()), link_of=_url,
-            rows=read.session.scalars(invitees_of(survey).offset(page.offset).limit(page.size)).all(), now=read.now,
-            waiting=Counter(one.sector for one in register if one.code not in replied),
-        )  # fmt: skip
+            "surveys/invitees.html",
+            frame=frame,
+            survey=survey,
+            page=page,
+            replied=sum(replied.values()),
+            link_of=_url,
+            rows=read.session.scalars(invitees_of(survey).offset(page.offset).limit(page.size)).all(),
+            now=read.now,
+            waiting=Counter(entry.sector for entry in register if entry.code not in replied),
+        )
 
 
 @blueprint.post(f"{SURVEY}/invitees")
@@ -68,9 +74,11 @@ def links(survey_id: int) -> Response:
     """Send all working links as a table for a mail merge."""
     with reading() as read:
         survey = open_survey(read, survey_id, write=True)[0]
-        found = [one for one in read.session.scalars(invitees_of(survey)) if not one.link.revoked_at]
-        register = by_code(read.session, [one.unit for one in found])
-        rows = [(one.office.name_th, register[one.unit].email, _url(one)) for one in found]
+        survey_invitees = [
+            invitee for invitee in read.session.scalars(invitees_of(survey)) if not invitee.link.revoked_at
+        ]
+        register = by_code(read.session, [invitee.unit for invitee in survey_invitees])
+        rows = [(invitee.office.name_th, register[invitee.unit].email, _url(invitee)) for invitee in survey_invitees]
     return download_sheet(Sheet(f"survey-{survey_id}-links", [_("Name"), _("Email"), _("Personal link")], rows), "xlsx")
 
 
@@ -80,10 +88,14 @@ def slips(survey_id: int) -> Response:
     """Send the working links of one page as slips with QR codes."""
     with reading() as read, force_locale("th"), computing():
         survey = open_survey(read, survey_id, write=True)[0]
-        found = read.session.scalars(invitees_of(survey).offset((page_number() - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
-        named = [(one.office.name_th, _url(one)) for one in found if not one.link.revoked_at]
+        survey_invitees = read.session.scalars(
+            invitees_of(survey).offset((page_number() - 1) * _PAGE_SIZE).limit(_PAGE_SIZE)
+        )
+        named_links = [
+            (invitee.office.name_th, _url(invitee)) for invitee in survey_invitees if not invitee.link.revoked_at
+        ]
         note = f"{_('This link is yours alone, and accepts one reply.')} {last_day_words(survey)}"
-        pdf = printed_slips(survey, named, note, day_of(read.now))
+        pdf = printed_slips(survey, named_links, note, day_of(read.now))
     return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
 
 

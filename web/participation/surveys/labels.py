@@ -37,13 +37,13 @@ def options_chart(survey: Survey, tally: Tally, *, invited: bool, chosen: int | 
     question = tally.question
     bars = (
         Bar(
-            question.label(one),
-            tally.percent(one),
-            highlighted=one == chosen,
-            note=f"({tally.counts[one]:,})",
-            url=url_for("surveys.result", survey_id=survey.id, key=question.key, invited=int(invited), option=one),
+            question.label(option),
+            tally.percent(option),
+            highlighted=option == chosen,
+            note=f"({tally.counts[option]:,})",
+            url=url_for("surveys.result", survey_id=survey.id, key=question.key, invited=int(invited), option=option),
         )
-        for one in tally.ranked
+        for option in tally.ranked
     )
     return BarChart(question.text, tuple(bars), "%", _("Answer given"))
 
@@ -53,9 +53,11 @@ def groups_chart(heading: str, rows: Sequence[tuple[str, Tally]], option: int | 
     if option is None:
         return BarChart(
             heading,
-            tuple(Bar(name, one.average, note=f"({one.answered:,})") for name, one in rows),
+            tuple(Bar(name, tally.average, note=f"({tally.answered:,})") for name, tally in rows),
             _("Average rating"),
             heading,
         )
-    bars = (Bar(name, one.percent(option), note=f"({one.counts[option]:,}/{one.answered:,})") for name, one in rows)
+    bars = (
+        Bar(name, tally.percent(option), note=f"({tally.counts[option]:,}/{tally.answered:,})") for name, tally in rows
+    )
     return BarChart(heading, tuple(bars), "%", heading)

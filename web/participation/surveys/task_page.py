@@ -45,6 +45,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _unit(task: Task) -> str:
+    """Return the unit of an open survey task if the user may read its surveys, or else an empty string."""
     unit = (task.business_key or "").partition("/")[2]
     is_open = (task.process_id, task.element_id) == _STEP and not task.ended_at
     return unit if is_open and current_access(ParticipationAccess).may_read(unit) else ""
@@ -56,8 +57,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     surveys = _surveys(read, task)
     context = {
         "unit": unit,
-        "surveys": {one.id: one.title for one in surveys},
-        "may_change": any(one.is_open(read.now) or held_batches(read.session, one) for one in surveys),
+        "surveys": {survey.id: survey.title for survey in surveys},
+        "may_change": any(survey.is_open(read.now) or held_batches(read.session, survey) for survey in surveys),
     }
     return Contribution("surveys/slots/survey.html", context)
 
@@ -89,7 +90,7 @@ def _attach_report(task: Task) -> None:
     key = task.business_key or ""
     with reading() as read:
         plan = get_document(read.session, key)
-        if any(one.role == FileRole.SURVEY and one.name != _REPORT for one in kept_with(read.session, plan)):
+        if any(file.role == FileRole.SURVEY and file.name != _REPORT for file in kept_with(read.session, plan)):
             return
         if (report := _report(read, task, plan.title)) is None:
             return

@@ -34,7 +34,7 @@ def index(unit: str) -> str:
     with reading() as read:
         page = offset_page("page", read.session.scalar(select(func.count(Survey.id)).filter_by(unit=unit)) or 0)
         surveys = read.session.scalars(queries.surveys_of(unit).offset(page.offset).limit(page.size)).all()
-        counts = queries.reply_counts(read.session, [one.id for one in surveys])
+        counts = queries.reply_counts(read.session, [survey.id for survey in surveys])
         return render_template(
             "surveys/index.html", frame=frame, surveys=surveys, counts=counts, page=page, words=labels, now=read.now
         )
@@ -58,7 +58,7 @@ def show(survey_id: int) -> str:
 @blueprint.post(f"{SURVEY}/period")
 @signed_in
 def set_period(survey_id: int) -> Response | tuple[str, int]:
-    """Open a survey, change its last day, or close it. Closing is possible whatever the last day is by now."""
+    """Open a survey, change its last day, or close it. Closing works even if a colleague has changed that day."""
     with reading() as read:
         form = PeriodForm(open_survey(read, survey_id, write=True)[0], read.now)
     if form.close:
@@ -72,10 +72,12 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
 @blueprint.post(f"{SURVEY}/held")
 @signed_in
 def review(survey_id: int) -> Response:
-    """Count or delete a batch of held replies."""
+    """Accept or delete a batch of held replies."""
     form = request.form
-    shown = form.get("shown", type=int)
-    transact(lambda uow: review_held(uow, survey_id, form.get("batch", ""), accept="delete" not in form, shown=shown))
+    shown_count = form.get("shown", type=int)
+    transact(
+        lambda uow: review_held(uow, survey_id, form.get("batch", ""), accept="delete" not in form, shown=shown_count)
+    )
     return back_to("show", survey_id)
 
 

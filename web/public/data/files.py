@@ -57,15 +57,15 @@ def _send(
             file = on_failure.enter_context(SpooledTemporaryFile(_IN_MEMORY))
             size = sum(map(file.write, write(read.session, release)))
             file.seek(0)
-            answer = download(file, name, media_type, inline=ending == "json")
-            answer.content_length = size
+            response = download(file, name, media_type, inline=ending == "json")
+            response.content_length = size
             on_failure.pop_all()
         else:
-            answer = Response(status=HTTPStatus.NOT_MODIFIED)
-        answer.set_etag(etag, weak=True)
-        answer.last_modified = release.recorded_at
-    answer.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
-    return answer
+            response = Response(status=HTTPStatus.NOT_MODIFIED)
+        response.set_etag(etag, weak=True)
+        response.last_modified = release.recorded_at
+    response.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    return response
 
 
 def _description(release: Release) -> Description:
@@ -74,9 +74,12 @@ def _description(release: Release) -> Description:
 
 
 def _values(session: Session, release: Release) -> Iterator[PublicValue]:
-    """Mask each series and source once. A release can be older than a pattern of the detector."""
-    sources = {one: masked(one) for one in release.description.sources}
-    for series, values in groupby(released_values(session, release), key=lambda one: one.series):
+    """Yield a release's values, masking each series and source once.
+
+    They are masked on reading because a release can be older than the detector's patterns.
+    """
+    sources = {source: masked(source) for source in release.description.sources}
+    for series, values in groupby(released_values(session, release), key=lambda data_point: data_point.series):
         copy = ReleasedSeries(
             area=series.area,
             area_name=masked(series.area_name),
@@ -84,7 +87,7 @@ def _values(session: Session, release: Release) -> Iterator[PublicValue]:
             period_kind=series.period_kind,
             is_total=series.is_total,
         )
-        yield from (one._replace(series=copy, source=sources[one.source]) for one in values)
+        yield from (data_point._replace(series=copy, source=sources[data_point.source]) for data_point in values)
 
 
 def _cells(value: PublicValue) -> tuple[Value, ...]:
@@ -94,34 +97,48 @@ def _cells(value: PublicValue) -> tuple[Value, ...]:
 
 
 def _csv(session: Session, release: Release) -> Iterator[bytes]:
-    about, names = _description(release), dimension_names(session, release)
+    description, names = _description(release), dimension_names(session, release)
     fixed = ("measure", "unit", *_COLUMNS, "is_total", "invented")
     headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else masked(name) for name in names))
     rows = (
-        (about.title, about.unit, *_cells(one), str(one.series.is_total).lower(), str(about.invented).lower(),
-         *map(one.series.dimensions.get, names))
-        for one in _values(session, release)
-    )  # fmt: skip
+        (
+            description.title,
+            description.unit,
+            *_cells(data_point),
+            str(data_point.series.is_total).lower(),
+            str(description.invented).lower(),
+            *map(data_point.series.dimensions.get, names),
+        )
+        for data_point in _values(session, release)
+    )
     yield codecs.BOM_UTF8
     yield from (line.encode() for line in csv_lines(chain([headings], rows)))
 
 
 def _json(session: Session, release: Release) -> Iterator[bytes]:
-    about = _description(release)
+    description = _description(release)
     head = {
-        "id": release.measure_id, "measure": about.title, "unit": about.unit, "method": about.method,
-        "invented": about.invented, "publisher": about.publisher, "released_at": release.recorded_at,
-        "license_url": about.licence.url, "sources": about.sources, "metadata": about.catalog_fields(), "values": [],
-    }  # fmt: skip
+        "id": release.measure_id,
+        "measure": description.title,
+        "unit": description.unit,
+        "method": description.method,
+        "invented": description.invented,
+        "publisher": description.publisher,
+        "released_at": release.recorded_at,
+        "license_url": description.licence.url,
+        "sources": description.sources,
+        "metadata": description.catalog_fields(),
+        "values": [],
+    }
     headings = {name: masked(name) for name in dimension_names(session, release)}
     yield orjson.dumps(head).removesuffix(b"]}")
-    for index, one in enumerate(_values(session, release)):
-        row = dict(zip(_COLUMNS, _cells(one), strict=True))
-        more = {
-            "is_total": one.series.is_total,
-            "dimensions": {headings[name]: label for name, label in one.series.dimensions.items()},
+    for index, data_point in enumerate(_values(session, release)):
+        row = dict(zip(_COLUMNS, _cells(data_point), strict=True))
+        series_fields = {
+            "is_total": data_point.series.is_total,
+            "dimensions": {headings[name]: label for name, label in data_point.series.dimensions.items()},
         }
-        yield (b",\n" if index else b"\n") + orjson.dumps(row | more, default=_exact)
+        yield (b",\n" if index else b"\n") + orjson.dumps(row | series_fields, default=_exact)
     yield b"\n]}\n"
 
 

@@ -44,11 +44,13 @@ def requested_unit(session: Session) -> Unit | None:
 def datasets() -> Response:
     """List the released measures."""
     with reading() as read:
-        unit, sought = requested_unit(read.session), _sought()
+        unit, search_text = requested_unit(read.session), _sought()
         code = unit.code if unit else ""
-        page = offset_page("page", queries.count_releases(read.session, code, sought), size=MOST_ROWS)
-        releases = queries.list_releases(read.session, code, sought, offset=page.offset, limit=page.size)
-        return shared(render_template("public/datasets.html", unit=unit, releases=releases, page=page, sought=sought))
+        page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MOST_ROWS)
+        releases = queries.list_releases(read.session, code, search_text, offset=page.offset, limit=page.size)
+        return shared(
+            render_template("public/datasets.html", unit=unit, releases=releases, page=page, sought=search_text)
+        )
 
 
 @blueprint.get("/data/<int:measure_id>", strict_slashes=False)
@@ -56,7 +58,7 @@ def datasets() -> Response:
 def dataset(measure_id: int) -> Response:
     """Show the history of one series, and all series in its latest period."""
     with reading() as read:
-        session, sought = read.session, _sought()
+        session, search_text = read.session, _sought()
         release = queries.find_release(session, measure_id) or abort(404)
         public_on_purpose(release.description.terms.contact_email, "dataset_contact")
         if (series_id := int_cursor("series")) is None:
@@ -64,16 +66,20 @@ def dataset(measure_id: int) -> Response:
         else:
             series = session.get(ReleasedSeries, (release.id, series_id)) or abort(404)
         values = list(deque(queries.released_values(session, release, series=[series]), _MOST_PERIODS + 1))
-        latest = next((one for one in reversed(values) if one.number is not None), values[-1])
-        page = offset_page("page", queries.count_series(session, release, sought), size=MOST_ROWS)
-        listed = queries.largest_series(session, release, latest, sought, offset=page.offset, limit=page.size)
+        latest = next((data_point for data_point in reversed(values) if data_point.number is not None), values[-1])
+        page = offset_page("page", queries.count_series(session, release, search_text), size=MOST_ROWS)
+        listed = queries.largest_series(session, release, latest, search_text, offset=page.offset, limit=page.size)
         peers = queries.released_values(session, release, series=listed, period=latest.period)
         context = {
-            "unit": public_unit(session, release.catalogue), "release": release, "series": series, "latest": latest,
+            "unit": public_unit(session, release.catalogue),
+            "release": release,
+            "series": series,
+            "latest": latest,
             "history": _history(release, values[-_MOST_PERIODS:]) if len(values) > 1 else None,
-            "is_cut": len(values) > _MOST_PERIODS, "others": _comparison(release, series, listed, peers),
-        }  # fmt: skip
-        return shared(render_template("public/dataset.html", page=page, sought=sought, words=labels, **context))
+            "is_cut": len(values) > _MOST_PERIODS,
+            "others": _comparison(release, series, listed, peers),
+        }
+        return shared(render_template("public/dataset.html", page=page, sought=search_text, words=labels, **context))
 
 
 def _sought() -> str:
@@ -84,13 +90,13 @@ def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
     series = values[0].series
     points = tuple(
         Point(
-            first_day(one.period, series.period_kind),
-            period_label(one.period, series.period_kind, short=True),
-            one.number,
-            provisional=one.number is not None and one.status != Status.FINAL,
-            note=labels.value_note(one),
+            first_day(data_point.period, series.period_kind),
+            period_label(data_point.period, series.period_kind, short=True),
+            data_point.number,
+            provisional=data_point.number is not None and data_point.status != Status.FINAL,
+            note=labels.value_note(data_point),
         )
-        for one in values
+        for data_point in values
     )
     causes = {"method": _("The method changed"), "area": _("The boundary changed")}
     breaks = tuple(
@@ -101,14 +107,18 @@ def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
 
 
 def _comparison(
-    release: Release, shown: ReleasedSeries, listed: Sequence[ReleasedSeries], peers: Iterable[PublicValue]
+    release: Release, selected: ReleasedSeries, listed: Sequence[ReleasedSeries], peers: Iterable[PublicValue]
 ) -> BarChart:
-    values = {one.series: one for one in peers if one.series.period_kind == shown.period_kind}
+    values = {
+        data_point.series: data_point for data_point in peers if data_point.series.period_kind == selected.period_kind
+    }
     bars = []
     for series in listed:
         value = values.get(series)
-        other_kind = "" if series.period_kind == shown.period_kind else kind_label(series.period_kind)
+        other_kind = "" if series.period_kind == selected.period_kind else kind_label(series.period_kind)
         url = url_for("public.dataset", measure_id=release.measure_id, series=series.series_id)
         note = labels.value_note(value) if value else other_kind
-        bars.append(Bar(series.label, value.number if value else None, highlighted=series is shown, note=note, url=url))
+        bars.append(
+            Bar(series.label, value.number if value else None, highlighted=series is selected, note=note, url=url)
+        )
     return BarChart(release.title, tuple(bars), unit=release.description.unit, heading=_("Area and group"))

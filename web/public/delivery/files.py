@@ -1,4 +1,4 @@
-"""The CSV and JSON files of a released year. Their addresses stay the same from one release to the next."""
+"""The CSV and JSON files of a released year. Their URLs stay the same from one release to the next."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
     """Send a row for each activity or each district. Either table adds up to the year's total."""
     with reading() as read:
         release = masked(requested_release(read.session, unit, fiscal_year))
-    rows = [_head(release) | one for one in (_activities if table == "projects" else _districts)(release)]
+    rows = [_head(release) | row for row in (_activities if table == "projects" else _districts)(release)]
     columns = sorted(rows[0], key=lambda name: name in _LAST_COLUMNS)
     cells = ([_cell(row.get(name)) for name in columns] for row in rows)
     return shared(download_sheet(Sheet(f"{table}-{release.unit}-{fiscal_year}", columns, cells), "csv"))
@@ -49,7 +49,10 @@ def delivery_json(unit: str, fiscal_year: int) -> Response:
     """Send the total, the districts and the projects."""
     with reading() as read:
         release = masked(requested_release(read.session, unit, fiscal_year))
-    projects = [_project(one) | _baht(one.money()) | {"activities": _parts(one)} for one in release.snapshot.projects]
+    projects = [
+        _project(project) | _baht(project.money()) | {"activities": _parts(project)}
+        for project in release.snapshot.projects
+    ]
     body = {"total": _baht(release.snapshot.total), "districts": list(_districts(release)), "projects": projects}
     data = orjson.dumps(_head(release) | body, default=lambda number: orjson.Fragment(format_plain(number)))
     return shared(download(data, f"delivery-{release.unit}-{fiscal_year}.json", "application/json", inline=True))
@@ -84,16 +87,18 @@ def _project(project: Project) -> _Row:
 
 
 def _parts(project: Project) -> list[_Row]:
-    return [{"activity": one.name, **_placed(one.district, one.money)} for one in project.activities]
+    return [
+        {"activity": activity.name, **_placed(activity.district, activity.money)} for activity in project.activities
+    ]
 
 
 def _districts(release: Released) -> Iterator[_Row]:
-    return (_placed(*one) for one in release.snapshot.districts.items())
+    return (_placed(*district) for district in release.snapshot.districts.items())
 
 
 def _activities(release: Released) -> Iterator[_Row]:
     for project in release.snapshot.projects:
-        yield from (_project(project) | one for one in _parts(project))
+        yield from (_project(project) | activity_row for activity_row in _parts(project))
     if holds_money(release.snapshot.outside):
         yield _placed(OUTSIDE, release.snapshot.outside)
 

@@ -27,11 +27,11 @@ from workflows.plans.content.objects.name_matching import key_of
 
 YEAR: Final = "/<unit>/delivery/<int:fiscal_year>"
 _LONGEST_SEARCH: Final = 100
-_PHOTOS: Final = 6  # on one page
+_PHOTOS: Final = 6
 
 
 def requested_release(session: Session, unit: str, fiscal_year: int) -> Released:
-    """Return a public year. Any other gives 404."""
+    """Return a released year, or respond with 404."""
     return find_released(session, public_unit(session, unit).code, fiscal_year) or abort(404)
 
 
@@ -42,21 +42,21 @@ def delivery(unit: str, fiscal_year: int) -> Response:
     with reading() as read:
         release = requested_release(read.session, unit, fiscal_year)
         districts = release.snapshot.districts
-        district = asked if (asked := request.args.get("district", "")) in districts else ""
-        sought = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
-        terms = [key_of(word) for word in sought.split()]
-        projects = [one for one in release.snapshot.projects if not district or district in one.districts]
-        found = [one for one in projects if _matches(one, terms)] if terms else projects
+        district = requested if (requested := request.args.get("district", "")) in districts else ""
+        search_text = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+        terms = [key_of(word) for word in search_text.split()]
+        projects = [project for project in release.snapshot.projects if not district or district in project.districts]
+        matches = [project for project in projects if _matches(project, terms)] if terms else projects
         page = render_template(
             "public/delivery/year.html",
             unit=public_unit(read.session, unit),
             release=release,
             districts=districts,
             district=district,
-            sought=sought,
+            sought=search_text,
             projects=projects,
             names=_short_names(projects),
-            page=paged(found, lambda one: len(one.name)),
+            page=paged(matches, lambda project: len(project.name)),
             years=released_years(read.session, release.unit),
         )
         return shared(page)
@@ -97,13 +97,17 @@ def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
 
 
 def _short_names(projects: list[Project]) -> dict[int, str]:
-    """Mask the names before shortening them, because the gate may not recognise a part of a person's name."""
+    """Mask the names before shortening them, because the output masking may not recognise part of a person's name."""
     names = {project.id: masked(project.name) for project in projects}
     short = short_names(names.values())
     return {project_id: short[name] for project_id, name in names.items()}
 
 
 def _matches(project: Project, terms: list[str]) -> bool:
-    texts = (project.name, project.owner, *(f"{one.name} {district_name(one.district)}" for one in project.activities))
+    texts = (
+        project.name,
+        project.owner,
+        *(f"{activity.name} {district_name(activity.district)}" for activity in project.activities),
+    )
     text = " ".join(map(key_of, texts))
     return all(term in text for term in terms)

@@ -10,5 +10,5 @@ from web.public.blueprint import personal
 
 
 def link_closed() -> Response:
-    """Answer alike for an unknown, expired or revoked link, and show any comment that was sent with it."""
+    """Return the same page for an unknown, expired or revoked link, with any comment that was submitted."""
     return personal(render_template("public/link_closed.html"), HTTPStatus.NOT_FOUND)

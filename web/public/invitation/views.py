@@ -41,28 +41,28 @@ def invitation(code: str) -> Response:
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 def answer_invitation(code: str) -> Response:
-    """Store a reply or a comment. Only its own button sends a comment: otherwise it stays in its field."""
-    form, sent = Form(), request.form
-    text = form.text() if "comment" in sent else ""
-    values = replies.ReplyValues(sent.get("reply", ""), sent.get("representative", ""))
+    """Store a reply or a comment. A comment is sent only by its own button, and otherwise stays in its field."""
+    form, submitted = Form(), request.form
+    text = form.text() if "comment" in submitted else ""
+    values = replies.ReplyValues(submitted.get("reply", ""), submitted.get("representative", ""))
     shown = None
-    if "shown_reply" in sent:
-        shown = replies.ReplyValues(sent["shown_reply"], sent.get("shown_representative", ""))
-    is_kept = False
+    if "shown_reply" in submitted:
+        shown = replies.ReplyValues(submitted["shown_reply"], submitted.get("shown_representative", ""))
+    has_newer_reply = False
 
-    def act(uow: UnitOfWork) -> bool:
-        nonlocal is_kept
+    def save(uow: UnitOfWork) -> bool:
+        nonlocal has_newer_reply
         invitee = replies.open_link(uow.session, code, composition().settings.secret_key, uow.now)
-        if invitee and (values.answer or "comment" not in sent):
-            is_kept = replies.change_reply(uow.session, invitee, values, shown)
+        if invitee and (values.answer or "comment" not in submitted):
+            has_newer_reply = replies.change_reply(uow.session, invitee, values, shown)
         if invitee and text:
-            replies.comment(uow.session, invitee, text, sent.get("subject", ""), uow.now)
+            replies.comment(uow.session, invitee, text, submitted.get("subject", ""), uow.now)
         return invitee is not None
 
     try:
-        if not form.errors and transact(act, actor=SYSTEM):
-            outcome = "kept" if is_kept else "reply"
-            if not text and (sent.get("text", "") + sent.get("subject", "")).strip():
+        if not form.errors and transact(save, actor=SYSTEM):
+            outcome = "kept" if has_newer_reply else "reply"
+            if not text and (submitted.get("text", "") + submitted.get("subject", "")).strip():
                 return _page(code, form, HTTPStatus.OK, outcome=outcome, has_unsent=True)
             target = url_for("public.invitation", code=code, done="comment" if text else outcome)
             return redirect(target, HTTPStatus.SEE_OTHER)

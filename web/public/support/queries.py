@@ -1,4 +1,4 @@
-"""What the public may read of partnerships: the commitments of signed agreements that are marked as public."""
+"""Queries the public part of partnerships: the commitments of signed agreements that are marked as public."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ class Support(NamedTuple):
 
 def support_of(session: Session, unit: str, uid: str | None = None) -> Support:
     """Return the public support of a project, or else of the whole unit."""
-    wanted = signed(unit, None if uid is None else [uid], public=True)
-    totals = totals_of(session, wanted)
-    page = offset_page("partners", sum(one.commitments for one in totals), size=_PAGE_SIZE)
-    rows = session.scalars(commitments(wanted).offset((page.number - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
-    return Support(totals, [(one, PUBLIC.mask(one.description)) for one in rows], page)
+    condition = signed(unit, None if uid is None else [uid], public=True)
+    totals = totals_of(session, condition)
+    page = offset_page("partners", sum(total.commitments for total in totals), size=_PAGE_SIZE)
+    rows = session.scalars(commitments(condition).offset((page.number - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
+    return Support(totals, [(commitment, PUBLIC.mask(commitment.description)) for commitment in rows], page)
 
 
 def supported(session: Session, unit: str) -> set[str]:
-    """Return the uids that have public support. An empty one stands for the plan as a whole."""
+    """Return the UIDs of the objects that have public support. An empty UID means the plan as a whole."""
     query = select(Commitment.about).join(Partnership).where(signed(unit, public=True))
     return set(session.scalars(query.distinct()))

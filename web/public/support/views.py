@@ -46,9 +46,9 @@ _PHONE_DIGITS: Final = 9
 def support(unit: str) -> Response:
     """List what partners have promised and delivered to a unit."""
     with reading() as read:
-        whose = public_unit(read.session, unit)
-        found = support_of(read.session, whose.code)
-        return shared(render_template("public/support/index.html", unit=whose, support=found))
+        owner = public_unit(read.session, unit)
+        unit_support = support_of(read.session, owner.code)
+        return shared(render_template("public/support/index.html", unit=owner, support=unit_support))
 
 
 @blueprint.get("/<unit>/support/project/<path:about>")
@@ -65,43 +65,51 @@ def offer_support(unit: str, about: str) -> Response:
     """Store an offer, or show the form again with its errors."""
     form = Form()
     with reading() as read:
-        whose, name = _project(read.session, unit, about)
-    values = _answers(form) | {"unit": whose.code, "about": about, "about_name": name}
+        owner, name = _project(read.session, unit, about)
+    values = _answers(form) | {"unit": owner.code, "about": about, "about_name": name}
     if not form.errors:
         try:
-            sent = transact(lambda uow: _store(uow, values), actor=SYSTEM)
-            return redirect(url_for("public.support_project", unit=unit, about=about, sent=sent), HTTPStatus.SEE_OTHER)
+            reference = transact(lambda uow: _store(uow, values), actor=SYSTEM)
+            return redirect(
+                url_for("public.support_project", unit=unit, about=about, sent=reference), HTTPStatus.SEE_OTHER
+            )
         except TooManyOffers as error:
             form.errors["text"] = str(ERROR_MESSAGES[error.code])
     return personal(_page(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
 def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
-    whose = public_unit(session, unit)
-    return whose, released_name(session, whose.code, uid) or approved_project(session, whose, uid) or abort(404)
+    owner = public_unit(session, unit)
+    return owner, released_name(session, owner.code, uid) or approved_project(session, owner, uid) or abort(404)
 
 
 def _page(unit: str, uid: str, form: Form) -> str:
-    sent = request.args.get("sent", "")
+    reference = request.args.get("sent", "")
     with reading() as read:
-        (whose, name), (tickets, shown) = _project(read.session, unit, uid), _ticket(read.now)
+        (owner, name), (tickets, ticket_check) = _project(read.session, unit, uid), _ticket(read.now)
         return render_template(
-            "public/support/project.html", unit=whose, name=name, errors=form.errors,
-            support=support_of(read.session, whose.code, uid), days=composition().settings.keep_contacts.days,
-            ticket=shown.ticket or tickets.new(read.now, is_open=True),
-            reference=sent if re.fullmatch("[0-9A-F]{8}", sent) else "",
-        )  # fmt: skip
+            "public/support/project.html",
+            unit=owner,
+            name=name,
+            errors=form.errors,
+            support=support_of(read.session, owner.code, uid),
+            days=composition().settings.keep_contacts.days,
+            ticket=ticket_check.ticket or tickets.new(read.now, is_open=True),
+            reference=reference if re.fullmatch("[0-9A-F]{8}", reference) else "",
+        )
 
 
 def _answers(form: Form) -> dict[str, str | int]:
-    organisation, contact, typed = (tidy(request.form.get(name, "")) for name in ("organisation", "contact", "amount"))
+    organisation, contact, amount_text = (
+        tidy(request.form.get(name, "")) for name in ("organisation", "contact", "amount")
+    )
     if not 1 < len(organisation) <= _LONGEST_LINE:
         form.errors["organisation"] = _("Enter the organisation's name, in at most 200 characters.")
     if len(contact) > _LONGEST_LINE or not (find_addresses(contact) or sum(map(str.isdigit, contact)) >= _PHONE_DIGITS):
         form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
     if not (text := form.text()):
         form.errors["text"] = _("Describe what you can offer.")
-    amount = typed_money(typed or "0") if len(typed) <= _LONGEST_LINE else None
+    amount = typed_money(amount_text or "0") if len(amount_text) <= _LONGEST_LINE else None
     if amount is None or not 0 <= amount <= MAX_SATANG:
         form.errors["amount"] = str(ERROR_MESSAGES[InvalidAmount.code])
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
@@ -113,15 +121,15 @@ def _ticket(now: dt.datetime) -> tuple[Tickets, Shown]:
 
 
 def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:
-    tickets, shown = _ticket(uow.now)
+    tickets, ticket_check = _ticket(uow.now)
 
-    def mark(purpose: str, *facts: str | int) -> str:
+    def daily_hash(purpose: str, *facts: str | int) -> str:
         return tickets.mark(purpose, str(day_of(uow.now)), *facts)[:16].hex()
 
     network = network_of(request.remote_addr or "")
-    sender = mark("sender", network, request.user_agent.string)
-    source = Source(sender, mark("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
-    offer = Offer(key=mark("once", *values.values()), **values)
+    sender = daily_hash("sender", network, request.user_agent.string)
+    source = Source(sender, daily_hash("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
+    offer = Offer(key=daily_hash("once", *values.values()), **values)
     return receive(
-        uow, offer, source, words=mark("words", offer.text), has_ticket=shown.doubt != Doubt.NO_FORM
+        uow, offer, source, words=daily_hash("words", offer.text), has_ticket=ticket_check.doubt != Doubt.NO_FORM
     ).reference

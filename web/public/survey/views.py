@@ -63,8 +63,8 @@ def show_survey(survey_id: int) -> Response:
 @csrf.exempt  # type: ignore[untyped-decorator]  # Nobody is signed in. A reply without our ticket is held.
 def send_survey(survey_id: int) -> Response:
     """Receive an open reply."""
-    done = url_for("public.survey", survey_id=survey_id, sent=1)
-    return transact(lambda uow: _receive(uow, _published(uow, survey_id), None, done), actor=SYSTEM)
+    confirmation_url = url_for("public.survey", survey_id=survey_id, sent=1)
+    return transact(lambda uow: _receive(uow, _published(uow, survey_id), None, confirmation_url), actor=SYSTEM)
 
 
 @blueprint.get("/survey/invited/<code>")
@@ -100,22 +100,24 @@ def _published(read: Reading, survey_id: int) -> Survey:
     return survey if survey.closes_at else abort(404)
 
 
-def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, done: str) -> Response:
+def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, confirmation_url: str) -> Response:
     uow.session.refresh(survey, with_for_update=True)
-    (reply, errors), (tickets, shown) = read_reply(survey), _ticket(uow, survey)
+    (reply, errors), (tickets, ticket_check) = read_reply(survey), _ticket(uow, survey)
     if errors:
         return _page(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         if invitee:
-            send_invited_reply(uow, survey, invitee, reply, grace_of(shown))
+            send_invited_reply(uow, survey, invitee, reply, grace_of(ticket_check))
         else:
-            reply = replace(reply, key=tickets.mark("once", shown.nonce, ascii(reply))[:16].hex())
-            has_ticket = shown.doubt is not Doubt.NO_FORM
-            send_reply(uow, survey, reply, source_of(tickets, uow.now), has_ticket=has_ticket, grace=grace_of(shown))
+            reply = replace(reply, key=tickets.mark("once", ticket_check.nonce, ascii(reply))[:16].hex())
+            has_ticket = ticket_check.doubt is not Doubt.NO_FORM
+            send_reply(
+                uow, survey, reply, source_of(tickets, uow.now), has_ticket=has_ticket, grace=grace_of(ticket_check)
+            )
     except SurveyClosed:
         errors = {"content": _("This survey has closed, so your answers were not recorded.")}
         return _page(uow, survey, invitee, errors, HTTPStatus.CONFLICT)
-    return redirect(done, HTTPStatus.SEE_OTHER)
+    return redirect(confirmation_url, HTTPStatus.SEE_OTHER)
 
 
 def _ticket(read: Reading, survey: Survey) -> tuple[Tickets, Shown]:
@@ -130,7 +132,7 @@ def _page(
     errors: Mapping[str, str],
     status: HTTPStatus = HTTPStatus.OK,
 ) -> Response:
-    (tickets, shown), is_open = _ticket(read, survey), survey.is_open(read.now)
+    (tickets, ticket_check), is_open = _ticket(read, survey), survey.is_open(read.now)
     entry = by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
     page = render_template(
         "public/survey.html",
@@ -140,7 +142,7 @@ def _page(
         is_open=is_open,
         is_invited=invitee is not None,
         is_sent=invitee.has_replied if invitee else "sent" in request.args,
-        ticket=shown.ticket or tickets.new(read.now, is_open=is_open),
+        ticket=ticket_check.ticket or tickets.new(read.now, is_open=is_open),
         districts=districts_of(survey.unit),
         district=request.form.get("district", entry.district.rpartition("-")[2] if entry else ""),
     )
@@ -150,29 +152,29 @@ def _page(
 @blueprint.app_template_global()
 def public_options(options: tuple[str, ...]) -> tuple[str, ...]:
     """Return a question's options as the form shows and sends them."""
-    shown = masked(options)
-    if len(set(shown)) == len(options):
-        return shown
-    return tuple(public_on_purpose(one, "survey_options") for one in options)
+    masked_options = masked(options)
+    if len(set(masked_options)) == len(options):
+        return masked_options
+    return tuple(public_on_purpose(option, "survey_options") for option in options)
 
 
 def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
     """Return the request's reply, still without a key, and its errors by field."""
     form, questions, answers, errors = request.form, survey.questions, {}, {}
-    for one in questions:
-        name, is_text = f"q{one.key}", one.kind is QuestionKind.TEXT
+    for question in questions:
+        name, is_text = f"q{question.key}", question.kind is QuestionKind.TEXT
         text = tidy(form.get(f"{name}-text", ""))
-        numbers = {label: number for number, label in enumerate(("", *one.options), OTHER)}
-        numbers |= {label: number for number, label in enumerate(public_options(one.options), OTHER + 1)}
+        numbers = {label: number for number, label in enumerate(("", *question.options), OTHER)}
+        numbers |= {label: number for number, label in enumerate(public_options(question.options), OTHER + 1)}
         chosen = set() if is_text else {*form.getlist(name), *([""] if text else [])}
         if len(text) > MAX_ANSWER:
             errors[name] = told_too_long(len(text), MAX_ANSWER)
-        elif not chosen <= numbers.keys() or ("" in chosen and not one.has_other):
+        elif not chosen <= numbers.keys() or ("" in chosen and not question.has_other):
             errors[name] = _("This question has changed. Answer it again.")
-        elif len(chosen) > 1 and one.kind is not QuestionKind.MULTIPLE:
+        elif len(chosen) > 1 and question.kind is not QuestionKind.MULTIPLE:
             errors[name] = _("Give only one answer. Choose “Other”, or delete the text below it.")
         elif chosen or text:
-            answers[one.key] = Answer(tuple(sorted(numbers[label] for label in chosen)), text)
+            answers[question.key] = Answer(tuple(sorted(numbers[label] for label in chosen)), text)
     errors |= _outdated_answers(questions)
     if not answers and not errors:
         errors[f"q{questions[0].key}"] = _("Answer at least one question.")
@@ -185,14 +187,14 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
 def _outdated_answers(questions: Sequence[Question]) -> dict[str, str]:
     """Return an error, which repeats the answer, for each answered question that has changed or is gone."""
     form = request.form
-    fields = [found for name in form if (found := _VERSION_FIELD.fullmatch(name))][:MAX_QUESTIONS]
-    versions = {int(found[1]): form[found[0]] for found in fields}
+    fields = [match for name in form if (match := _VERSION_FIELD.fullmatch(name))][:MAX_QUESTIONS]
+    versions = {int(match[1]): form[match[0]] for match in fields}
     errors: dict[str, str] = {}
     removed: list[str] = []
     for key in changed_questions(questions, versions):
         parts = (*form.getlist(f"q{key}"), form.get(f"q{key}-text", ""))
         answer = ", ".join(filter(None, map(tidy, parts)))
-        if any(one.key == key for one in questions):
+        if any(question.key == key for question in questions):
             if answer or f"q{key}" in form:
                 errors[f"q{key}"] = _(
                     "This question has changed since you answered “%(answer)s”. Check your answer and send it again.",

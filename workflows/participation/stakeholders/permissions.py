@@ -1,4 +1,4 @@
-"""Who may read and change a unit's stakeholders, invitations, surveys and meetings."""
+"""Decides who may read and change a unit's stakeholders, invitations, surveys and meetings."""
 
 from __future__ import annotations
 
@@ -14,17 +14,21 @@ WRITER_ROLES: Final = frozenset({"province_strategy", "province_committee", "clu
 
 
 class ParticipationAccess(Access):
-    """A unit's staff and those above it read its records. Its planners and its committee secretary change them."""
+    """A person's permissions for participation records.
+
+    The staff of a unit and of the units above it can read its records. Its planners and its committee secretary can
+    change them.
+    """
 
     __slots__ = ()
 
     def may_read(self, unit: str) -> bool:
-        """Tell whether the person works at a province or cluster, or above it."""
+        """Return whether the person works at a province or cluster, or above it."""
         is_known = unit in provinces() or unit in clusters()
         return is_known and self.works_at_or_above(unit)
 
     def may_write(self, unit: str) -> bool:
-        """Tell whether the person is a unit's planner or committee secretary. Only they see contact details."""
+        """Return whether the person is a unit's planner or committee secretary. Only they see contact details."""
         return self.system or any(group(role, unit) in self.groups for role in WRITER_ROLES)
 
     def require_read(self, unit: str) -> None:
@@ -33,7 +37,7 @@ class ParticipationAccess(Access):
             raise NotFound("There is no such province or cluster.")
 
     def require_write(self, unit: str) -> None:
-        """Raise `NotAuthorized` for a person who only reads, and `NotFound` for one who does not."""
+        """Raise `NotAuthorized` if the person may only read, and `NotFound` if they may not even read."""
         self.require_read(unit)
         if not self.may_write(unit):
             message = f"Only the planners and the committee secretary of {unit} may change this."
@@ -41,5 +45,5 @@ class ParticipationAccess(Access):
 
 
 def access_of(uow: Context, actor: Actor | None = None) -> ParticipationAccess:
-    """Return what the actor may do in the capacity in which they act."""
+    """Return the actor's permissions in their current capacity."""
     return ParticipationAccess.of(uow.session, actor or uow.actor, uow.now)

@@ -37,7 +37,7 @@ class Stakeholder:
     added_for: str
 
     def is_kept_by(self, unit: str) -> bool:
-        """Tell whether a unit may change the entry. A cluster changes only those that it added."""
+        """Return whether a unit may change the entry. A cluster may change only the entries that it added."""
         return unit in {self.province, self.added_for}
 
 
@@ -55,13 +55,16 @@ _REMOVED: Final = _OPEN_OFFICES.where(Unit.sector == "")
 def stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool = False) -> list[Stakeholder]:
     """Return the register of a province or cluster by sector and name, or with `removed` its other open offices."""
     rows = session.execute(_REMOVED if removed else _LISTED, {"provinces": provinces_of(session, unit, at)})
-    found = [describe(office, profile) for office, profile in rows]
+    entries = [describe(office, profile) for office, profile in rows]
     order = {sector.value: number for number, sector in enumerate(Sector)}
-    return sorted(found, key=lambda one: order.get(one.sector, len(order)))
+    return sorted(entries, key=lambda entry: order.get(entry.sector, len(order)))
 
 
 def invitation_addresses(session: Session, unit: str, at: dt.datetime) -> list[tuple[str, str]]:
-    """Return each entry's name and email addresses: those of its contact, or else of its staff, planners first."""
+    """Return each entry's name and email addresses.
+
+    An entry without a contact address gets its staff's addresses, planners first.
+    """
     entries = stakeholders(session, unit, at)
     staff: dict[str, dict[str, None]] = {entry.code: {} for entry in entries if not entry.email}
     holders = (
@@ -80,7 +83,7 @@ def invitation_addresses(session: Session, unit: str, at: dt.datetime) -> list[t
 
 def by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:
     """Return organisations by code, including removed and closed ones."""
-    return {one.code: one for one in _read(session, Unit.code.in_(codes) & Unit.parent.in_(provinces()))}
+    return {entry.code: entry for entry in _read(session, Unit.code.in_(codes) & Unit.parent.in_(provinces()))}
 
 
 def describe(office: Unit, profile: Profile | None) -> Stakeholder:

@@ -1,4 +1,4 @@
-"""The least numbers of invitees. They are provisional, because section 53/1 states no numbers."""
+"""Stores the minimum numbers of invitees. They are provisional, because section 53/1 states no numbers."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _OF_UNIT: Final = select(Quota).where(Quota.unit == bindparam("unit"))
 
 def quotas_of(session: Session, unit: str) -> dict[str, int]:
     """Return a unit's quotas by sector or kind."""
-    return DEFAULTS | {one.key: one.minimum for one in session.scalars(_OF_UNIT, {"unit": unit})}
+    return DEFAULTS | {quota.key: quota.minimum for quota in session.scalars(_OF_UNIT, {"unit": unit})}
 
 
 def lock_quotas(uow: Context, unit: str) -> dict[str, int]:
@@ -38,7 +38,7 @@ def lock_quotas(uow: Context, unit: str) -> dict[str, int]:
 
 
 def set_quotas(uow: Context, unit: str, quotas: Mapping[str, int]) -> None:
-    """Store quotas. Zero turns one off."""
+    """Store a unit's quotas. A quota of zero is disabled."""
     lock_quotas(uow, unit)
     for key, minimum in quotas.items():
         if key not in DEFAULTS or not 0 <= minimum <= MAX_QUOTA:

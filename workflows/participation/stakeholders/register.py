@@ -43,13 +43,15 @@ def validate(values: Mapping[str, str], province: str) -> None:
             len(value) > MAX_LENGTH
             or value not in allowed.get(field, {value})
             or (field == "name" and not any(map(str.isalpha, value)))
-            or (field == "email" and value and not all(EMAIL.fullmatch(one.strip()) for one in value.split(",")))
+            or (
+                field == "email" and value and not all(EMAIL.fullmatch(address.strip()) for address in value.split(","))
+            )
         ):
             raise InvalidStakeholder(field=field)
 
 
 class Register:
-    """The offices of one province, loaded once. Lock it before writing, because codes are given in turn."""
+    """The offices of one province, loaded once. Lock it before writing, because office codes are sequential."""
 
     def __init__(self, session: Session, province: str, *, lock: bool = False) -> None:
         if lock:
@@ -59,8 +61,8 @@ class Register:
         self._profiles: dict[str, Profile | None] = {}
         self._by_key: dict[str, list[Unit]] = defaultdict(list)
         self._undone: dict[str, Unit] = {}
-        wanted = select(Unit, Profile, is_undone_office()).outerjoin(Profile).where(Unit.parent == province)
-        for office, profile, is_undone in session.execute(wanted.order_by(Unit.closed_at.is_not(None), Unit.code)):
+        query = select(Unit, Profile, is_undone_office()).outerjoin(Profile).where(Unit.parent == province)
+        for office, profile, is_undone in session.execute(query.order_by(Unit.closed_at.is_not(None), Unit.code)):
             self.offices[office.code], self._profiles[office.code] = office, profile
             if is_undone:
                 self._undone[office.name_th] = office
@@ -75,18 +77,20 @@ class Register:
         return describe(office, self._profiles.get(office.code))
 
     def matches(self, name: str, district: str = "") -> list[Unit]:
-        """Return the offices with this name in any spelling. A district tells namesakes apart."""
-        found = self._by_key.get(key_of(name, self.province), [])
+        """Return the offices with this name in any spelling. A district distinguishes namesakes."""
+        offices = self._by_key.get(key_of(name, self.province), [])
         if district:
-            found = self._by_key.get(key_of(self.with_district(name, district), self.province), found)
-        found = [one for one in found if one.closed_at is None] or found
+            offices = self._by_key.get(key_of(self.with_district(name, district), self.province), offices)
+        offices = [office for office in offices if office.closed_at is None] or offices
         if district := district or self.district_of(name):
-            places = [(one, self.entry(one).district or self.district_of(one.name_th)) for one in found]
-            found = [one for one, at in places if at == district] or [one for one, at in places if not at]
-        return [one for one in found if one.name_th == name][:1] or found
+            places = [(office, self.entry(office).district or self.district_of(office.name_th)) for office in offices]
+            offices = [office for office, place in places if place == district] or [
+                office for office, place in places if not place
+            ]
+        return [office for office in offices if office.name_th == name][:1] or offices
 
     def add(self, uow: Context, name: str, sector: str, *, added_for: str) -> Unit:
-        """Add an office that owes no data, so that it gets no tasks and counts as no vacancy."""
+        """Add an office that is not required to supply data, so that it gets no tasks and is not a vacancy."""
         kind = unit_kind(name, sector, self.province)
         office = self._undone.pop(name, None)
         if office and office.kind == kind:
@@ -101,7 +105,7 @@ class Register:
         return office
 
     def write(self, uow: Context, office: Unit, values: Mapping[str, str], *, reason: str = "") -> None:
-        """Store a sector and details. A change of sector enters the office's history."""
+        """Store an office's sector and details. A change of sector is recorded in the office's history."""
         profile = self._profile(uow.session, office)
         for field in values.keys() & PROFILE_FIELDS:
             setattr(profile, field, values[field])
@@ -118,19 +122,19 @@ class Register:
         }
 
     def set_alias(self, session: Session, code: str, key: str, *, is_confirmed: bool) -> None:
-        """Remember or forget another name of an office."""
+        """Add or remove an alternative name of an office."""
         profile = self._profile(session, self.offices[code])
         keys = set((profile.aliases or "").splitlines())
         profile.aliases = "\n".join(sorted(keys | {key} if is_confirmed else keys - {key}))
 
     def with_district(self, name: str, district: str) -> str:
-        """Return the name that tells an organisation from its namesakes in other districts."""
+        """Return a name with its district, which distinguishes it from namesakes in other districts."""
         return f"{name} อำเภอ{district_names(self.province)[district]}"
 
     def district_of(self, name: str) -> str:
         """Return the code of the district that a name states, or an empty string."""
-        named = read_office(name, self.province).district
-        return district_named(named, self.province) or district_in(name, self.province)
+        district_name = read_office(name, self.province).district
+        return district_named(district_name, self.province) or district_in(name, self.province)
 
     def _profile(self, session: Session, office: Unit) -> Profile:
         profile = self._profiles.get(office.code)

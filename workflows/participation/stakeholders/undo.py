@@ -43,16 +43,19 @@ class UndoStakeholderImport(UndoImport):
         written = record_of(stored, ListRecord).entries
         if not written:
             raise NothingToUndo
-        present = by_code(uow.session, [one.code for one in written])
-        added = {one.code for one in written if not one.before}
-        uses = [(Use.EDITED, one.code) for one in written if version(present[one.code]) != one.version]
-        uses += [*used_offices(uow, stored.scope, added), *((Use.TAKES_PART, one) for one in _used(uow, stored, added))]
+        present = by_code(uow.session, [entry.code for entry in written])
+        added = {entry.code for entry in written if not entry.before}
+        uses = [(Use.EDITED, entry.code) for entry in written if version(present[entry.code]) != entry.version]
+        uses += [
+            *used_offices(uow, stored.scope, added),
+            *((Use.TAKES_PART, code) for code in _used(uow, stored, added)),
+        ]
         return [Dependency(use, present[code].name) for use, code in uses]
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        codes = [one.code for one in record_of(stored, ListRecord).entries]
-        return {code: one.name for code, one in by_code(uow.session, codes).items()}
+        codes = [entry.code for entry in record_of(stored, ListRecord).entries]
+        return {code: entry.name for code, entry in by_code(uow.session, codes).items()}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
@@ -60,11 +63,11 @@ class UndoStakeholderImport(UndoImport):
         names = self.written_items(uow, stored)
         return [
             Difference(
-                (text(names[one.code]),),
-                label("changed" if one.before else "added"),
-                label("restored" if one.before else "unlisted"),
+                (text(names[entry.code]),),
+                label("changed" if entry.before else "added"),
+                label("restored" if entry.before else "unlisted"),
             )
-            for one in record_of(stored, ListRecord).entries
+            for entry in record_of(stored, ListRecord).entries
         ]
 
     @override
@@ -72,14 +75,16 @@ class UndoStakeholderImport(UndoImport):
         register, written = locked_register(uow, stored.scope), record_of(stored, ListRecord).entries
         for code, key in record_of(stored, ListRecord).aliases:
             register.set_alias(uow.session, code, key, is_confirmed=False)
-        for one in written:
-            office = register.offices[one.code]
-            if one.before:
-                register.write(uow, office, one.before, reason=UNDO_REASON)
+        for entry in written:
+            office = register.offices[entry.code]
+            if entry.before:
+                register.write(uow, office, entry.before, reason=UNDO_REASON)
             else:
                 closing = {"closed_at": uow.now}
                 correct(uow.session, office, closing, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
-        uow.session.execute(delete(Profile).where(Profile.unit.in_([one.code for one in written if not one.before])))
+        uow.session.execute(
+            delete(Profile).where(Profile.unit.in_([entry.code for entry in written if not entry.before]))
+        )
         announce_offices(uow, stored.scope)
 
 

@@ -1,4 +1,4 @@
-"""How staff create, edit, open and close a survey."""
+"""Commands with which staff create, edit, open and close a survey."""
 
 from __future__ import annotations
 
@@ -94,35 +94,39 @@ def set_questions(survey: Survey, questions: Sequence[Question]) -> None:
 
 
 def save_question(
-    uow: UnitOfWork, survey_id: int, new: Question, *, position: int, revision: int | None, confirmed: str = ""
+    uow: UnitOfWork, survey_id: int, new_question: Question, *, position: int, revision: int | None, confirmed: str = ""
 ) -> None:
     """Change a question, or add one if its key is 0. An answered question can be reworded and get more options.
 
     Raises:
-        OptionsReworded: Earlier replies may change their meaning. Its `version`, passed as `confirmed`, accepts that.
+        OptionsReworded: The meaning of earlier replies may change. To accept this, pass the error's `version` as
+            `confirmed`.
     """
     survey = lock_survey(uow, survey_id, revision)
-    if new.kind is QuestionKind.TEXT:
-        new = replace(new, options=(), has_other=False)
-    elif new.kind is QuestionKind.RATING:
-        new = replace(new, options=new.options or FIVE_LEVELS)
-    questions = [one for one in survey.questions if one.key != new.key]
-    if new.key:
-        old = get_question(survey, new.key)
+    if new_question.kind is QuestionKind.TEXT:
+        new_question = replace(new_question, options=(), has_other=False)
+    elif new_question.kind is QuestionKind.RATING:
+        new_question = replace(new_question, options=new_question.options or FIVE_LEVELS)
+    questions = [question for question in survey.questions if question.key != new_question.key]
+    if new_question.key:
+        old_question = get_question(survey, new_question.key)
         moved = any(
-            after != before and after in old.options for before, after in zip(old.options, new.options, strict=False)
+            after != before and after in old_question.options
+            for before, after in zip(old_question.options, new_question.options, strict=False)
         )
-        moved |= not set(old.options).isdisjoint(new.options[len(old.options) :])
-        if moved or new.kind is not old.kind or len(new.options) < len(old.options):
-            _require_unanswered(uow, survey, old.key)
-        if (rewordings := doubtful_rewordings(old, new)) and _is_answered(uow, survey, old.key):
+        moved |= not set(old_question.options).isdisjoint(new_question.options[len(old_question.options) :])
+        if moved or new_question.kind is not old_question.kind or len(new_question.options) < len(old_question.options):
+            _require_unanswered(uow, survey, old_question.key)
+        if (rewordings := doubtful_rewordings(old_question, new_question)) and _is_answered(
+            uow, survey, old_question.key
+        ):
             version = digest(*(text for pair in rewordings for text in pair))
             if confirmed != version:
                 raise OptionsReworded(rewordings, version)
-        new = replace(new, heading=old.heading)
+        new_question = replace(new_question, heading=old_question.heading)
     else:
-        new = replace(new, key=survey.next_key)
-    questions.insert(min(max(position - 1, 0), len(questions)), new)
+        new_question = replace(new_question, key=survey.next_key)
+    questions.insert(min(max(position - 1, 0), len(questions)), new_question)
     set_questions(survey, questions)
 
 
@@ -130,12 +134,12 @@ def remove_question(uow: UnitOfWork, survey_id: int, key: int, *, revision: int 
     """Remove a question that nobody has answered."""
     survey = lock_survey(uow, survey_id, revision)
     _require_unanswered(uow, survey, key)
-    set_questions(survey, [one for one in survey.questions if one.key != key])
+    set_questions(survey, [question for question in survey.questions if question.key != key])
     survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key
 
 
 def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> None:
-    """Open a survey until the end of a day, or close it now if there is none. Its personal links follow."""
+    """Open a survey until the end of a day, or close it now if none is given. Its personal links expire with it."""
     survey = lock_survey(uow, survey_id)
     if last_day is not None and last_day < day_of(uow.now):
         raise LastDayPassed(field="last_day")
@@ -151,7 +155,7 @@ def set_closing_time(session: Session, survey: Survey, closes_at: dt.datetime) -
 
 
 def has_replies(uow: UnitOfWork, survey: Survey) -> bool:
-    """Tell whether a survey has any reply, including held ones."""
+    """Return whether a survey has any reply, including held ones."""
     return uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).limit(1)) is not None
 
 

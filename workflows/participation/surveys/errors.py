@@ -1,4 +1,4 @@
-"""Why a survey command is refused."""
+"""The errors with which a survey command is rejected."""
 
 from __future__ import annotations
 

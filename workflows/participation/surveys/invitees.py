@@ -27,18 +27,18 @@ def invite(uow: UnitOfWork, survey_id: int, sectors: Collection[str]) -> int:
     """Create the missing links for the registered stakeholders of some sectors, and return their number."""
     survey = lock_survey(uow, survey_id)
     invited = set(uow.session.scalars(select(Invitee.unit).filter_by(survey_id=survey.id)))
-    new = [
+    new_invitees = [
         Invitee(
             survey_id=survey.id,
-            unit=one.code,
+            unit=stakeholder.code,
             link=links.new_link(_PURPOSE, survey.closes_at or uow.now),
             has_replied=False,
         )
-        for one in stakeholders(uow.session, survey.unit, uow.now)
-        if one.sector in sectors and one.code not in invited
+        for stakeholder in stakeholders(uow.session, survey.unit, uow.now)
+        if stakeholder.sector in sectors and stakeholder.code not in invited
     ]
-    uow.session.add_all(new)
-    return len(new)
+    uow.session.add_all(new_invitees)
+    return len(new_invitees)
 
 
 def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: bool) -> None:

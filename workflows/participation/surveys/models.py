@@ -41,7 +41,7 @@ class Survey(Base):
     @property
     def next_key(self) -> int:
         """A key that no question has had. Removing a question raises the revision to at least its key."""
-        return max(self.revision, *(one.key for one in self.questions)) + 1
+        return max(self.revision, *(question.key for question in self.questions)) + 1
 
     @property
     def last_day(self) -> dt.date | None:
@@ -49,7 +49,7 @@ class Survey(Base):
         return day_of(self.closes_at - dt.timedelta(seconds=1)) if self.closes_at else None
 
     def is_open(self, now: dt.datetime) -> bool:
-        """Tell whether the public site accepts replies."""
+        """Return whether the public site accepts replies."""
         return self.closes_at is not None and now < self.closes_at
 
 

@@ -1,4 +1,4 @@
-"""Brings a survey's results into the plan: as a need, and as the answers to the survey task."""
+"""Copies a survey's results into the plan, either as a need or as the answers to the survey task."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def plan_for_needs(session: Session, unit: str) -> Document | None:
 def add_need(
     uow: UnitOfWork, survey_id: int, key: int, option: int | None, *, invited: bool, district: str = "", name: str = ""
 ) -> tuple[str, str]:
-    """Add a visible result as a need, once, and return the plan's key and the need's id.
+    """Add a visible result to the plan as a need, unless it exists. Return the plan's key and the need's UID.
 
     Without `option`, the result is a rating's average or the written answers.
     """
@@ -55,8 +55,8 @@ def add_need(
     subject = question.text if option is None else question.label(option)
     figure = _average(tally) if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
     area = f"อ.{districts_of(survey.unit)[district]}" if district else ""
-    asked = f"{survey.title} ข้อ “{shortened(question.text, 120)}”"
-    source = f"{asked} {_AUDIENCES[invited]} {area} {tally.answered:,} คน {figure}"
+    question_reference = f"{survey.title} ข้อ “{shortened(question.text, 120)}”"
+    source = f"{question_reference} {_AUDIENCES[invited]} {area} {tally.answered:,} คน {figure}"
     need = Need(
         name=f"{tidy(name) or subject} (ที่มา: {tidy(source)})",
         place=Place(text=area, area=district) if district else None,
@@ -75,7 +75,10 @@ def written_need_uid(survey: Survey, text: str) -> str:
 
 
 def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *, invited: bool) -> None:
-    """Add a visible written answer as a need, once. It gets no district, which could identify its writer."""
+    """Add a visible written answer to the plan as a need, unless it exists.
+
+    The need gets no district, because that could identify the writer.
+    """
     survey = lock_survey(uow, survey_id)
     question = get_question(survey, key)
     answers = uow.session.execute(written_answers(survey, key, invited=invited)).all()
@@ -103,15 +106,21 @@ def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[
 
 
 def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, object]:
-    """Return the answers to the survey task. The number is that of all open replies, or else of the invited ones."""
+    """Return the answers to the survey task.
+
+    `respondents` is the number of open replies or, if there are none, the number of invited replies.
+    """
     sections, lines, replies = answered_results(session, surveys), [], Counter[bool]()
     for heading, results in sections:
         replies[results.invited] += results.replies
-        tallies = [tally for one in results.questions if one.options and (tally := results.total(one))]
-        shown = tallies[: _SUMMARY_QUESTIONS // len(sections)]
+        tallies = [tally for question in results.questions if question.options and (tally := results.total(question))]
+        listed_tallies = tallies[: _SUMMARY_QUESTIONS // len(sections)]
         lines.append(heading)
-        lines += [f"- {shortened(one.question.text, 150)}: {_average(one) or _leading(one)}" for one in shown]
-        if more := len(tallies) - len(shown):
+        lines += [
+            f"- {shortened(result.question.text, 150)}: {_average(result) or _leading(result)}"
+            for result in listed_tallies
+        ]
+        if more := len(tallies) - len(listed_tallies):
             lines.append(f"- และคำถามอื่นอีก {more} ข้อ")
     return {"respondents": replies[False] or replies[True], "summary": "\n".join(lines)}
 
@@ -121,5 +130,7 @@ def _average(tally: Tally) -> str:
 
 
 def _leading(tally: Tally) -> str:
-    chosen = [one for one in tally.ranked if tally.counts[one] and one != OTHER][:3] or [OTHER]
-    return " ".join(f"{shortened(tally.question.label(one), 80)} (ร้อยละ {tally.percent(one)})" for one in chosen)
+    chosen = [option for option in tally.ranked if tally.counts[option] and option != OTHER][:3] or [OTHER]
+    return " ".join(
+        f"{shortened(tally.question.label(option), 80)} (ร้อยละ {tally.percent(option)})" for option in chosen
+    )

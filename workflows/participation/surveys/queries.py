@@ -32,9 +32,9 @@ def get_survey(session: Session, survey_id: int) -> Survey:
 
 def get_question(survey: Survey, key: int) -> Question:
     """Return a question, or raise `SurveyNotFound`."""
-    for one in survey.questions:
-        if one.key == key:
-            return one
+    for question in survey.questions:
+        if question.key == key:
+            return question
     raise SurveyNotFound
 
 
@@ -57,12 +57,12 @@ def current_surveys(session: Session, plan: Document, now: dt.datetime) -> Seque
 
     earlier = select(Document.id).where(Document.unit == plan.unit, Document.id != plan.id)
     recorded = (Step.document_id.in_(earlier), Step.element_id == "survey", Step.state == StepState.DONE)
-    used = session.scalar(select(func.max(Step.done_at)).where(*recorded, Step.done_at > now - _RECENT))
-    return (answered_since(used) if used else ()) or answered_since(now - _RECENT)
+    last_used_at = session.scalar(select(func.max(Step.done_at)).where(*recorded, Step.done_at > now - _RECENT))
+    return (answered_since(last_used_at) if last_used_at else ()) or answered_since(now - _RECENT)
 
 
 def counted(survey: Survey, *, invited: bool) -> ColumnElement[bool]:
-    """Return the condition for either the open or the invited replies that count."""
+    """Return the condition for a survey's open or invited replies, excluding held ones."""
     return (Reply.survey_id == survey.id) & (Reply.invited == invited) & (Reply.held == "")
 
 
@@ -83,7 +83,7 @@ def held_batches(session: Session, survey: Survey) -> list[tuple[str, int, dt.da
 
 
 def written_answers(survey: Survey, key: int, *, invited: bool) -> Select[str, int]:
-    """Return the query for a question's texts with their frequency. Their order does not tell who wrote them."""
+    """Return the query for a question's texts with their frequency. Their order does not reveal who wrote them."""
     query = select(WrittenAnswer.text, func.count()).join(Reply).group_by(WrittenAnswer.text)
     query = query.where(counted(survey, invited=invited), WrittenAnswer.question == key)
     return query.order_by(func.count().desc(), WrittenAnswer.text)
@@ -99,4 +99,8 @@ def districts_of(unit: str) -> dict[str, str]:
     """Return the Thai names of a unit's districts by code."""
     from geothai import districts
 
-    return {one.code: one.name_th for code in provinces_in(unit) for one in districts(code.removeprefix("TH-"))}
+    return {
+        district.code: district.name_th
+        for code in provinces_in(unit)
+        for district in districts(code.removeprefix("TH-"))
+    }

@@ -25,7 +25,7 @@ _NEGATION: Final = re.compile(
 
 
 class QuestionKind(StrEnum):
-    """How a question is answered."""
+    """The type of answer that a question takes."""
 
     SINGLE = "single"
     MULTIPLE = "multiple"
@@ -50,19 +50,19 @@ class Question:
 
     @property
     def version(self) -> str:
-        """Identifies what is asked. It leaves out the options, because a form sends the chosen ones as text."""
+        """A hash of the question's kind and text. It omits the options, because a form sends them as text."""
         return digest(self.kind, self.text)
 
     @property
     def has_codes(self) -> bool:
         """Whether the paper form numbers the options. It does not if an option is itself a number."""
-        return not any(one.isdecimal() for one in self.options)
+        return not any(option.isdecimal() for option in self.options)
 
     @property
     def scores(self) -> list[int]:
         """The values of a rating's options."""
-        is_numeric = all(one.isdecimal() for one in self.options)
-        return [int(one) if is_numeric else number for number, one in enumerate(self.options, 1)]
+        is_numeric = all(option.isdecimal() for option in self.options)
+        return [int(option) if is_numeric else number for number, option in enumerate(self.options, 1)]
 
 
 class Answer(NamedTuple):
@@ -79,7 +79,7 @@ def digest(*texts: str) -> str:
 
 def changed_questions(questions: Sequence[Question], versions: Mapping[int, str]) -> list[int]:
     """Return the keys of the questions that were changed or removed after a form showed these versions."""
-    present = {one.key: one.version for one in questions}
+    present = {question.key: question.version for question in questions}
     return [key for key, version in versions.items() if version != present.get(key)]
 
 
@@ -91,7 +91,7 @@ def doubtful_rewordings(old: Question, new: Question) -> list[tuple[str, str]]:
     """
 
     def is_extended(before: str, after: str) -> bool:
-        names_another = any(one in after and one not in before for one in old.options)
+        names_another = any(option in after and option not in before for option in old.options)
         return before in after and not names_another and not _is_negated(before, after)
 
     options = [
@@ -108,26 +108,39 @@ def _is_negated(before: str, after: str) -> bool:
 
 def validate(questions: Sequence[Question]) -> None:
     """Raise `QuestionCount` or `QuestionInvalid` unless a questionnaire can be used."""
-    if not 0 < len({one.text for one in questions}) == len(questions) <= MAX_QUESTIONS:
+    if not 0 < len({question.text for question in questions}) == len(questions) <= MAX_QUESTIONS:
         raise QuestionCount(field="text")
-    for one in questions:
-        if not 0 < len(one.text) <= MAX_LABEL:
+    for question in questions:
+        if not 0 < len(question.text) <= MAX_LABEL:
             raise QuestionInvalid(field="text")
-        usable = {option for option in one.options if 0 < len(option) <= MAX_LABEL}
-        if one.kind is not QuestionKind.TEXT and not 0 < len(usable) == len(one.options) <= MAX_OPTIONS:
+        usable = {option for option in question.options if 0 < len(option) <= MAX_LABEL}
+        if question.kind is not QuestionKind.TEXT and not 0 < len(usable) == len(question.options) <= MAX_OPTIONS:
             raise QuestionInvalid(field="options")
 
 
 DEFAULT_TITLE: Final = "แบบสำรวจปัญหาและความต้องการของประชาชน"
 DEFAULT_INTRODUCTION: Final = "คำตอบของท่านจะใช้จัดทำแผนพัฒนาพื้นที่ ข้อใดไม่ประสงค์จะตอบ ท่านข้ามได้"
 _TOPICS: Final = (
-    "รายได้ อาชีพ และหนี้สิน", "ราคาและตลาดสินค้าเกษตร", "น้ำกินน้ำใช้และน้ำเพื่อการเกษตร", "ถนนและการเดินทาง",
-    "ที่ดินทำกินและที่อยู่อาศัย", "การรักษาพยาบาล", "การศึกษาและทักษะอาชีพ", "การดูแลผู้สูงอายุและคนพิการ",
-    "ยาเสพติดและความปลอดภัย", "ขยะ ฝุ่นควัน และมลพิษ", "น้ำท่วม ภัยแล้ง และภัยพิบัติ",
-)  # fmt: skip
+    "รายได้ อาชีพ และหนี้สิน",
+    "ราคาและตลาดสินค้าเกษตร",
+    "น้ำกินน้ำใช้และน้ำเพื่อการเกษตร",
+    "ถนนและการเดินทาง",
+    "ที่ดินทำกินและที่อยู่อาศัย",
+    "การรักษาพยาบาล",
+    "การศึกษาและทักษะอาชีพ",
+    "การดูแลผู้สูงอายุและคนพิการ",
+    "ยาเสพติดและความปลอดภัย",
+    "ขยะ ฝุ่นควัน และมลพิษ",
+    "น้ำท่วม ภัยแล้ง และภัยพิบัติ",
+)
 _STRENGTHS: Final = (
-    "การเกษตรและการแปรรูป", "การท่องเที่ยว", "วัฒนธรรมและภูมิปัญญา", "การค้าและบริการ", "อุตสาหกรรม", "ทรัพยากรธรรมชาติ",
-)  # fmt: skip
+    "การเกษตรและการแปรรูป",
+    "การท่องเที่ยว",
+    "วัฒนธรรมและภูมิปัญญา",
+    "การค้าและบริการ",
+    "อุตสาหกรรม",
+    "ทรัพยากรธรรมชาติ",
+)
 DEFAULT_QUESTIONS: Final = (
     Question(1, "พื้นที่ของท่านมีปัญหาเรื่องใดบ้าง", QuestionKind.MULTIPLE, _TOPICS, has_other=True),
     Question(2, "เรื่องใดควรแก้ไขเป็นอันดับแรก", QuestionKind.SINGLE, _TOPICS, has_other=True),

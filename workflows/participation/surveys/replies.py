@@ -33,23 +33,28 @@ class NewReply:
 
 
 def store_replies(
-    uow: UnitOfWork, survey: Survey, replies: Sequence[NewReply], *, invited: bool = False, held: str = "",
+    uow: UnitOfWork,
+    survey: Survey,
+    replies: Sequence[NewReply],
+    *,
+    invited: bool = False,
+    held: str = "",
     import_id: int | None = None,
-) -> None:  # fmt: skip
+) -> None:
     """Store new replies, with personal data masked in their texts."""
     if not replies:
         return
     shared = {"survey_id": survey.id, "invited": invited, "held": held, "import_id": import_id, "recorded_at": uow.now}
     rows = [
-        shared | {"key": one.key, "district": one.district, "sector": one.sector, "choices": _choices(one)}
-        for one in replies
+        shared | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": _choices(reply)}
+        for reply in replies
     ]
     ids = {row.key: row.id for row in uow.session.execute(insert(Reply).returning(Reply.key, Reply.id), rows)}
     mask = cache(PUBLIC.mask)
     texts = [
-        {"reply_id": ids[one.key], "question": key, "text": mask(answer.text), "recorded_at": uow.now}
-        for one in replies
-        for key, answer in one.answers.items()
+        {"reply_id": ids[reply.key], "question": key, "text": mask(answer.text), "recorded_at": uow.now}
+        for reply in replies
+        for key, answer in reply.answers.items()
         if answer.text
     ]
     if texts:
@@ -65,18 +70,21 @@ def send_reply(
     has_ticket: bool,
     grace: dt.timedelta,
 ) -> None:
-    """Store an open reply to a locked survey, once. Many people choose the same options, so that is not suspicious."""
+    """Store an open reply to a locked survey, unless it is already stored.
+
+    Identical replies are not treated as a flood, because many people choose the same options.
+    """
     if uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id, key=reply.key)):
         return
     if not survey.is_open(uow.now - grace):
         raise SurveyClosed
     doubt = None if has_ticket else rate_limits.Doubt.NO_FORM
-    counted = rate_limits.count(uow.session, source, words=reply.key, doubt=doubt, now=uow.now)
-    store_replies(uow, survey, [reply], held=counted.label if counted.doubt else "")
+    verdict = rate_limits.count(uow.session, source, words=reply.key, doubt=doubt, now=uow.now)
+    store_replies(uow, survey, [reply], held=verdict.label if verdict.doubt else "")
 
 
 def review_held(uow: UnitOfWork, survey_id: int, label: str, *, accept: bool, shown: int | None = None) -> None:
-    """Count or delete the replies of a suspected flood, unless their number differs from the one `shown`."""
+    """Accept or delete the replies of a suspected flood, unless their number differs from the one `shown`."""
     batch = (Reply.survey_id == lock_survey(uow, survey_id).id) & (Reply.held == label) & (Reply.held != "")
     if shown is not None and uow.session.scalar(select(func.count()).where(batch)) not in {0, shown}:
         raise HeldRepliesChanged

@@ -1,4 +1,4 @@
-"""The results of either the open or the invited replies. Nothing here adds the two together.
+"""Calculates the results of either the open or the invited replies. The two are never added together.
 
 A district or a sector is shown only if that does not reveal the answers of a small group.
 """
@@ -25,7 +25,7 @@ Sizes = Mapping[tuple[str, str], int]
 
 @dataclass(frozen=True, slots=True)
 class Tally:
-    """How one group answered one question."""
+    """The counts of one group's answers to one question."""
 
     question: Question
     answered: int
@@ -40,7 +40,7 @@ class Tally:
         """The options from the most chosen down, or a rating's from the highest down. "Other" comes last."""
         listed = range(len(self.question.options), 0, -1)
         is_rating = self.question.kind is QuestionKind.RATING
-        ranked = list(listed) if is_rating else sorted(listed, key=lambda one: (-self.counts[one], one))
+        ranked = list(listed) if is_rating else sorted(listed, key=lambda option: (-self.counts[option], option))
         return ranked + ([OTHER] if self.counts[OTHER] else [])
 
     @property
@@ -61,7 +61,7 @@ class Breakdown(NamedTuple):
 
 
 class Results:
-    """Counts the replies in one query, and gives out only tallies that are safe to show."""
+    """A survey's results, counted in one query. It returns only tallies that are safe to show."""
 
     def __init__(self, session: Session, survey: Survey, *, invited: bool) -> None:
         query = select(Reply.district, Reply.sector, func.count(), func.aggregate_strings(Reply.choices, " "))
@@ -81,11 +81,13 @@ class Results:
         """Return the tallies by district and by sector. A table in which no group can be shown is empty."""
         sizes = {cell: size for cell, counts in self._cells.items() if (size := counts[str(question.key)])}
         tables = []
-        for axis, shown in enumerate(visible_groups(sizes, self._smallest)):
+        for axis, visible_codes in enumerate(visible_groups(sizes, self._smallest)):
             groups = defaultdict(list)
-            for cell in sizes if shown else ():
-                groups[cell[axis] if cell[axis] in shown else ""].append(self._cells[cell])
-            tables.append({code: _tally(question, groups[code]) for code in (*sorted(shown), "") if code in groups})
+            for cell in sizes if visible_codes else ():
+                groups[cell[axis] if cell[axis] in visible_codes else ""].append(self._cells[cell])
+            tables.append(
+                {code: _tally(question, groups[code]) for code in (*sorted(visible_codes), "") if code in groups}
+            )
         return Breakdown(*tables)
 
 
@@ -108,19 +110,22 @@ def _large_groups(sizes: Sizes, axis: int, smallest: int) -> list[str]:
     totals = Counter[str]()
     for cell, size in sorted(sizes.items()):
         totals[cell[axis]] += size
-    shown = [code for code, size in totals.most_common() if code and size >= smallest]
-    remainder = totals.total() - sum(totals[code] for code in shown)
-    return shown[:-1] if 0 < remainder < smallest else shown
+    visible_codes = [code for code, size in totals.most_common() if code and size >= smallest]
+    remainder = totals.total() - sum(totals[code] for code in visible_codes)
+    return visible_codes[:-1] if 0 < remainder < smallest else visible_codes
 
 
 def _tables_reveal(sizes: Sizes, districts: list[str], sectors: list[str], smallest: int) -> bool:
-    """Tell whether some district rows and some sector rows cover the same people except for a few."""
+    """Return whether some district rows and some sector rows cover the same people except for a few.
+
+    Subtracting those rows would then reveal the answers of the few.
+    """
     rows: dict[str, Counter[str]] = defaultdict(Counter)
     for (district, sector), size in sizes.items():
         rows[district if district in districts else ""][sector] += size
     for count in range(1, len(sectors) + 1):
         for chosen in combinations(sectors, count):
-            inside = ((sum(row[one] for one in chosen), row.total()) for row in rows.values())
+            inside = ((sum(row[sector] for sector in chosen), row.total()) for row in rows.values())
             if 0 < sum(min(size, total - size) for size, total in inside) < smallest:
                 return True
     return False

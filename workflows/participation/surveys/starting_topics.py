@@ -22,7 +22,7 @@ from workflows.plans.models import OpinionGroup
 
 _MAX_TOPICS: Final = 100
 _ABOUT_NEEDS: Final = re.compile("ปัญหา|ต้องการ|แก้ไข|พัฒนา|ส่งเสริม|เรื่อง|ประเด็น|ด้านใด")
-"""Tells a question about subjects from one about the respondent, such as age or occupation."""
+"""Distinguishes a question about needs from one about the respondent, such as age or occupation."""
 _AGREEMENT: Final = re.compile("(?:ไม่)?(?:เห็นด้วย|ใช่|มี|ต้องการ|แน่ใจ)|อื่น ?ๆ")
 
 

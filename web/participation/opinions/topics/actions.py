@@ -1,4 +1,4 @@
-"""What drafters do on the page of a topic beside answering: rename, merge, take out, remove, give, record a reply."""
+"""The actions on a topic other than answering: rename, redact, merge, remove, assign and record a reply."""
 
 from __future__ import annotations
 
@@ -29,102 +29,109 @@ from workflows.plans.models import Opinion
 @blueprint.post(f"{GROUP}/name")
 @signed_in
 def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Give a topic another name."""
-    opened = _opened(cycle, unit, number)
+    """Rename a topic."""
+    round_page = _opened(cycle, unit, number)
     form = AnswerForm.sent()
     name = sent_text("topic")
     try:
-        transact(lambda uow: group_commands.rename(uow, opened.within(uow), group_id, name, seen=form.seen_name))
+        transact(lambda uow: group_commands.rename(uow, round_page.within(uow), group_id, name, seen=form.seen_name))
     except group_commands.TopicRenamed as conflict:
         form.show_other_name(conflict.name)
         with reading() as read:
-            return make_response(group_page(read, opened, group_id, form), 409)
+            return make_response(group_page(read, round_page, group_id, form), 409)
     flash(_("The topic has been renamed."), "done")
-    return with_what_is_typed(opened, group_id, is_renamed=True)
+    return with_what_is_typed(round_page, group_id, is_renamed=True)
 
 
 @blueprint.post(f"{GROUP}/strike")
 @signed_in
 def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Take personal data out of an answer, also out of a published one."""
-    opened = _opened(cycle, unit, number, or_ended=True)
-    transact(lambda uow: redaction.strike(uow, opened.within(uow), group_id, sent_text("words")))
+    """Redact personal data in an answer, even if it is published."""
+    round_page = _opened(cycle, unit, number, or_ended=True)
+    transact(lambda uow: redaction.strike(uow, round_page.within(uow), group_id, sent_text("words")))
     flash(_("The words have been redacted. Public pages will update within a minute."), "done")
-    return _to(opened, group_id)
+    return _to(round_page, group_id)
 
 
 @blueprint.post(f"{GROUP}/out")
 @signed_in
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Take the opinions of one wording out of a topic."""
-    opened, which = _opened(cycle, unit, number), (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
-    tell_joined(transact(lambda uow: groups.sort_into(uow, opened.within(uow), None, *which)), None)
-    return with_what_is_typed(opened, group_id)
+    """Remove the opinions with a particular text from a topic."""
+    round_page, conditions = (
+        _opened(cycle, unit, number),
+        (Opinion.group_id == group_id, Opinion.digest == sent_text("same")),
+    )
+    tell_joined(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
+    return with_what_is_typed(round_page, group_id)
 
 
 @blueprint.post(f"{GROUP}/merge")
 @signed_in
 def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Let a topic go into another."""
-    opened = _opened(cycle, unit, number)
+    """Merge a topic into another."""
+    round_page = _opened(cycle, unit, number)
 
-    def act(uow: UnitOfWork) -> tuple[int, int, str, bool]:
-        other = chosen_group(uow, round_ := opened.within(uow))
-        moved = group_commands.dissolve(uow, round_, group_id, into=other.id, revision=sent_number("revision"))
-        return moved, other.id, other.topic, other.disposition is not None
+    def merge_groups(uow: UnitOfWork) -> tuple[int, int, str, bool]:
+        target = chosen_group(uow, round_ := round_page.within(uow))
+        moved = group_commands.dissolve(uow, round_, group_id, into=target.id, revision=sent_number("revision"))
+        return moved, target.id, target.topic, target.disposition is not None
 
-    moved, into, topic, is_answered = transact(act)
+    moved, target_id, topic, is_answered = transact(merge_groups)
     tell_joined(moved, topic, is_answered=is_answered)
-    return _to(opened, into)
+    return _to(round_page, target_id)
 
 
 @blueprint.post(f"{GROUP}/remove")
 @signed_in
 def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove a topic; its opinions stay."""
-    opened, shown = _opened(cycle, unit, number), sent_number("revision")
-    moved = transact(lambda uow: group_commands.dissolve(uow, opened.within(uow), group_id, into=None, revision=shown))
+    round_page, revision = _opened(cycle, unit, number), sent_number("revision")
+    moved = transact(
+        lambda uow: group_commands.dissolve(uow, round_page.within(uow), group_id, into=None, revision=revision)
+    )
     tell_joined(moved, None)
-    return redirect(opened.url("desk"), 303)
+    return redirect(round_page.url("desk"), 303)
 
 
 @blueprint.post(f"{GROUP}/office")
 @signed_in
 def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Give a topic to an office to answer."""
+    """Assign a topic to an office to answer."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number)
-        form = AssignmentForm(read, opened, groups.get_group(read.session, opened.round, group_id))
+        round_page = open_to_work(read, cycle, unit, number)
+        form = AssignmentForm(read, round_page, groups.get_group(read.session, round_page.round, group_id))
 
     def assign(uow: UnitOfWork) -> None:
-        agency_tasks.give(uow, opened.within(uow), group_id, position=form.position, due=form.due, request=form.note)
+        agency_tasks.give(
+            uow, round_page.within(uow), group_id, position=form.position, due=form.due, request=form.note
+        )
 
     if not form.submit(assign):
         with reading() as read:
-            return make_response(group_page(read, opened, group_id, giving=form), form.status)
+            return make_response(group_page(read, round_page, group_id, giving=form), form.status)
     flash(_("The office has this topic in its task now."), "done")
-    return _to(opened, group_id)
+    return _to(round_page, group_id)
 
 
 @blueprint.post(f"{GROUP}/back")
 @signed_in
 def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Take a topic back from an office."""
-    opened = _opened(cycle, unit, number)
-    transact(lambda uow: agency_tasks.take_back(uow, opened.within(uow), group_id, position=sent_text("position")))
+    """Withdraw a topic's assignment to an office."""
+    round_page = _opened(cycle, unit, number)
+    transact(lambda uow: agency_tasks.take_back(uow, round_page.within(uow), group_id, position=sent_text("position")))
     flash(_("The topic is with the plan's writers again."), "done")
-    return _to(opened, group_id)
+    return _to(round_page, group_id)
 
 
 @blueprint.post(f"{GROUP}/reply")
 @signed_in
 def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Record the reply of the office to which a topic was passed on."""
-    opened = _opened(cycle, unit, number, or_ended=True)
-    text, shown = whole(sent_text("reply"), LONGEST), sent_number("revision")
-    transact(lambda uow: group_commands.record_reply(uow, opened.within(uow), group_id, text, revision=shown))
+    """Record the reply of the office to which a topic was forwarded."""
+    round_page = _opened(cycle, unit, number, or_ended=True)
+    text, revision = whole(sent_text("reply"), LONGEST), sent_number("revision")
+    transact(lambda uow: group_commands.record_reply(uow, round_page.within(uow), group_id, text, revision=revision))
     flash(_("The office's reply is saved."), "done")
-    return _to(opened, group_id)
+    return _to(round_page, group_id)
 
 
 def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
@@ -135,7 +142,10 @@ def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Op
 def with_what_is_typed(
     opened: Opened, group_id: int, revision: int | None = None, *, is_renamed: bool = False
 ) -> Response:
-    """Return to a topic with the answer that is being typed; `revision` is one that the person has made themselves."""
+    """Return to a topic's page, keeping the answer that the user is typing.
+
+    `revision` is the topic's new revision if the user's own action has changed it.
+    """
     if not (form := AnswerForm.sent()).initial["reason"]:
         return _to(opened, group_id)
     form.revision = revision
@@ -144,5 +154,5 @@ def with_what_is_typed(
         return make_response(group_page(read, opened, group_id, form))
 
 
-def _to(opened: Opened, group_id: int) -> Response:
-    return redirect(opened.url("group", group_id=group_id), 303)
+def _to(round_page: Opened, group_id: int) -> Response:
+    return redirect(round_page.url("group", group_id=group_id), 303)

@@ -1,4 +1,4 @@
-"""The page of a topic with the one answer for all its opinions, and the same for an opinion that has no topic."""
+"""The pages for answering a topic, and for answering a single opinion that has no topic."""
 
 from __future__ import annotations
 
@@ -58,148 +58,161 @@ def group(cycle: str, unit: str, number: int, group_id: int) -> str:
 @blueprint.post(GROUP)
 @signed_in
 def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Answer all opinions of a topic, and go on to the next that waits."""
+    """Answer all opinions of a topic, and redirect to the next unanswered topic."""
     with reading() as read:
-        opened, form = open_round(read, cycle, unit, number, or_owner=True), AnswerForm.sent()
-        _group(read, opened, group_id)
-        if not opened.may_answer:
-            raise AnswersFinal if opened.is_drafter or opened.owner else NotAuthorized
+        round_page, form = open_round(read, cycle, unit, number, or_owner=True), AnswerForm.sent()
+        _group(read, round_page, group_id)
+        if not round_page.may_answer:
+            raise AnswersFinal if round_page.is_drafter or round_page.owner else NotAuthorized
 
-    def act(uow: UnitOfWork, said: groups.Answer) -> int:
-        round_ = opened.within(uow)
+    def save_answer(uow: UnitOfWork, said: groups.Answer) -> int:
+        round_ = round_page.within(uow)
         if form.renames:
             rename(uow, round_, group_id, form.topic, seen=form.seen_name)
         return groups.answer(uow, round_, group_id, said, revision=sent_number("revision"))
 
-    status = _save(opened, form, act)
+    status = _save(round_page, form, save_answer)
     with reading() as read:
         if status:
-            return make_response(group_page(read, opened, group_id, form), status)
+            return make_response(group_page(read, round_page, group_id, form), status)
         if form.stay:
-            return redirect(opened.url(_after(opened, form), group_id=group_id), 303)
-        following = listing.topics(read.session, opened.round, WAITS, OpinionGroup.owner == opened.owner, limit=1)
-        return redirect(opened.url("group", group_id=following[0].id), 303) if following else open_next(read, opened)
+            return redirect(round_page.url(_after(round_page, form), group_id=group_id), 303)
+        next_topics = listing.topics(
+            read.session, round_page.round, WAITS, OpinionGroup.owner == round_page.owner, limit=1
+        )
+        return (
+            redirect(round_page.url("group", group_id=next_topics[0].id), 303)
+            if next_topics
+            else open_next(read, round_page)
+        )
 
 
 @blueprint.get(_SINGLE)
 @signed_in
 def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
-    """Show one opinion above the form of its answer; one that has a topic is answered there."""
+    """Show one opinion with the answer form, or redirect to its topic if it has one."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number)
-        opinion = _opinion(read, opened, opinion_id)
+        round_page = open_to_work(read, cycle, unit, number)
+        opinion = _opinion(read, round_page, opinion_id)
         if opinion.group_id:
-            return redirect(opened.url("group", group_id=opinion.group_id), 303)
+            return redirect(round_page.url("group", group_id=opinion.group_id), 303)
         form = AnswerForm({"topic": proposed_topic(opinion.on_what)}, is_new_topic=True)
-        return make_response(_single_page(read, opened, opinion, form))
+        return make_response(_single_page(read, round_page, opinion, form))
 
 
 @blueprint.post(_SINGLE)
 @signed_in
 def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
-    """Answer one opinion as a topic of its own, and go on to the next that has none."""
+    """Answer one opinion as a topic of its own, and redirect to the next opinion without a topic."""
     with reading() as read:
-        opened, form = open_to_work(read, cycle, unit, number), AnswerForm.sent(is_new_topic=True)
-        _opinion(read, opened, opinion_id)
+        round_page, form = open_to_work(read, cycle, unit, number), AnswerForm.sent(is_new_topic=True)
+        _opinion(read, round_page, opinion_id)
 
-    def act(uow: UnitOfWork, said: groups.Answer) -> int:
-        round_ = opened.within(uow)
+    def save_answer(uow: UnitOfWork, said: groups.Answer) -> int:
+        round_ = round_page.within(uow)
         return groups.answer(uow, round_, group_of_one(uow, round_, opinion_id, form.topic).id, said)
 
-    status = _save(opened, form, act)
+    status = _save(round_page, form, save_answer)
     with reading() as read:
-        opinion = _opinion(read, opened, opinion_id)
+        opinion = _opinion(read, round_page, opinion_id)
         if opinion.group_id is None:
-            return make_response(_single_page(read, opened, opinion, form), status)
+            return make_response(_single_page(read, round_page, opinion, form), status)
         is_repeated = (opinion.disposition, opinion.reason) == (form.initial["disposition"], form.initial["reason"])
         if status and not is_repeated:
-            return make_response(group_page(read, opened, opinion.group_id, form), status)
+            return make_response(group_page(read, round_page, opinion.group_id, form), status)
         if form.stay:
-            return redirect(opened.url(_after(opened, form), group_id=opinion.group_id), 303)
+            return redirect(round_page.url(_after(round_page, form), group_id=opinion.group_id), 303)
         later = (IS_IN, Opinion.group_id.is_(None), Opinion.id > opinion_id)
-        following = [one.id for one, _topic in listing.opinions(read.session, opened.round, *later, limit=1)]
-        return redirect(opened.url("single", opinion_id=following[0]), 303) if following else open_next(read, opened)
+        next_ids = [
+            next_opinion.id
+            for next_opinion, _topic in listing.opinions(read.session, round_page.round, *later, limit=1)
+        ]
+        return (
+            redirect(round_page.url("single", opinion_id=next_ids[0]), 303) if next_ids else open_next(read, round_page)
+        )
 
 
 def group_page(
     read: Reading, opened: Opened, group_id: int, sent: AnswerForm | None = None, giving: AssignmentForm | None = None
 ) -> str:
-    """Return the page of a topic; with a form that was `sent`, also what has changed since that was shown."""
-    session, round_, found = read.session, opened.round, _group(read, opened, group_id)
-    counted = listing.count_members(session, group_id)
-    is_overtaken = sent is not None and (sent.revision or sent_number("revision")) != found.revision
-    seen = sent_number("newest") if is_overtaken else 0
-    part = offset_page("page", counted.wordings, size=_LINES)
-    left = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
-    acts = () if opened.owner else listing.acts(session, round_, OpinionAct.group_id == group_id, limit=_ACTS)
-    typed = veil_of(session, round_.document.id).over if opened.owner else str  # an office's own link stays in its form
+    """Render the page of a topic. With a `submitted_form`, also show what has changed since it was loaded."""
+    session, round_, opinion_group = read.session, opened.round, _group(read, opened, group_id)
+    counts = listing.count_members(session, group_id)
+    is_outdated = sent is not None and (sent.revision or sent_number("revision")) != opinion_group.revision
+    newest_seen_id = sent_number("newest") if is_outdated else 0
+    page = offset_page("page", counts.wordings, size=_LINES)
+    unanswered_count = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
+    actions = () if opened.owner else listing.acts(session, round_, OpinionAct.group_id == group_id, limit=_ACTS)
+    mask_names = (
+        veil_of(session, round_.document.id).over if opened.owner else str
+    )  # an office's own link stays in its form
     stored = {
-        "disposition": found.disposition or "",
-        "reason": typed(found.reason),
-        "passed_to": typed(found.passed_to),
+        "disposition": opinion_group.disposition or "",
+        "reason": mask_names(opinion_group.reason),
+        "passed_to": mask_names(opinion_group.passed_to),
     }
-    may_give = opened.may_work and round_.takes_opinions
+    may_assign = opened.may_work and round_.takes_opinions
     published = rows_of(session, round_, OpinionGroup.id == group_id) if round_.consultation.published_at else []
     return opened.render(
         "group.html",
-        lost=next((one for one in published if one.losses), None),
-        heading=by_when(topics_left(left), opened, task_of(read, opened)) if left else "",
+        lost=next((row for row in published if row.losses), None),
+        heading=by_when(topics_left(unanswered_count), opened, task_of(read, opened)) if unanswered_count else "",
         done=opened.progress(read),
-        group=masked_row(round_, found),
-        counted=counted,
-        lines=listing.wordings(session, round_, group_id, after=seen, skip=part.offset, limit=_LINES),
-        part=part,
+        group=masked_row(round_, opinion_group),
+        counted=counts,
+        lines=listing.wordings(session, round_, group_id, after=newest_seen_id, skip=page.offset, limit=_LINES),
+        part=page,
         near=near_group(session, round_, group_id, lines=_NEAR) if opened.may_work else None,
         beside=listing.topics(session, round_, *opened.own_groups, limit=_BESIDE),
         form=sent or AnswerForm(stored),
-        seen_name=(sent.seen_name if sent and sent.renames else None) or name_version(found),
-        is_overtaken=is_overtaken,
-        seen=seen,
-        joined=counted.opinions - sent_number("size"),
-        acts=acts,
-        names=directory().names_of(session, {one.actor for one in acts} | {found.answered_by or ""}),
-        owner=directory().group_title(session, found.owner) if found.owner else "",
+        seen_name=(sent.seen_name if sent and sent.renames else None) or name_version(opinion_group),
+        is_overtaken=is_outdated,
+        seen=newest_seen_id,
+        joined=counts.opinions - sent_number("size"),
+        acts=actions,
+        names=directory().names_of(session, {action.actor for action in actions} | {opinion_group.answered_by or ""}),
+        owner=directory().group_title(session, opinion_group.owner) if opinion_group.owner else "",
         choices=topic_choices(read, opened) if opened.may_work else [],
-        giving=giving or (AssignmentForm(read, opened, found) if may_give else None),
+        giving=giving or (AssignmentForm(read, opened, opinion_group) if may_assign else None),
         **_offered(read, opened),
     )
 
 
-def _after(opened: Opened, form: AnswerForm) -> str:
-    return "effect" if opened.is_drafter and form.initial["disposition"] in TAKEN else "group"
+def _after(round_page: Opened, form: AnswerForm) -> str:
+    return "effect" if round_page.is_drafter and form.initial["disposition"] in TAKEN else "group"
 
 
-def _single_page(read: Reading, opened: Opened, opinion: Opinion, form: AnswerForm) -> str:
-    return opened.render("single.html", opinion=opinion, form=form, **_offered(read, opened))
+def _single_page(read: Reading, round_page: Opened, opinion: Opinion, form: AnswerForm) -> str:
+    return round_page.render("single.html", opinion=opinion, form=form, **_offered(read, round_page))
 
 
-def _offered(read: Reading, opened: Opened) -> dict[str, object]:
-    """Return what the form of an answer offers; the unit's own templates are not for other offices."""
-    own = reason_templates.own_templates(read.session, opened.round) if opened.may_work else []
-    offices = office_names(read, opened.round.document.unit) if opened.may_answer else []
-    return {"templates": {**dict.fromkeys(own, ""), **reason_templates.SHIPPED}, "offices": offices}
+def _offered(read: Reading, round_page: Opened) -> dict[str, object]:
+    """Return the templates and offices that the answer form suggests. Only drafters get the unit's templates."""
+    custom_templates = reason_templates.own_templates(read.session, round_page.round) if round_page.may_work else []
+    offices = office_names(read, round_page.round.document.unit) if round_page.may_answer else []
+    return {"templates": {**dict.fromkeys(custom_templates, ""), **reason_templates.SHIPPED}, "offices": offices}
 
 
-def _save(opened: Opened, form: AnswerForm, act: Callable[[UnitOfWork, groups.Answer], int]) -> int | None:
-    """Save an answer; where it is not saved, return the status with which its form comes back."""
+def _save(round_page: Opened, form: AnswerForm, save_answer: Callable[[UnitOfWork, groups.Answer], int]) -> int | None:
+    """Save an answer and return None, or return the HTTP status with which to show the form again."""
     if form.template is not None:
         return 200
     if not form.validate():
         return 422
     try:
-        reached = transact(lambda uow: act(uow, form.answer()))
+        opinion_count = transact(lambda uow: save_answer(uow, form.answer()))
     except TopicRenamed as conflict:
         form.show_other_name(conflict.name)
         return 409
     except GroupChanged:
         return 409
-    except (AnswerRefused, reason_templates.OnlyATemplate) as refused:
-        form.add_error(str(refused.facts["field"]), own_words(refused))
+    except (AnswerRefused, reason_templates.OnlyATemplate) as error:
+        form.add_error(str(error.facts["field"]), own_words(error))
         return 422
-    flash(_("The answer is saved. Opinions covered: %(count)s.", count=f"{reached:,}"), "done")
-    if not opened.owner:  # a partner is not told whether a name is on record
+    flash(_("The answer is saved. Opinions covered: %(count)s.", count=f"{opinion_count:,}"), "done")
+    if not round_page.owner:  # A partner must not learn whether a name is on record.
         with reading() as read:
-            if veil_of(read.session, opened.round.document.id).found(f"{form.topic}\n{form.reason}"):
+            if veil_of(read.session, round_page.round.document.id).found(f"{form.topic}\n{form.reason}"):
                 flash(
                     _("The public will not see the name or number in that answer, even if it is an office's."),
                     "due",
@@ -207,14 +220,14 @@ def _save(opened: Opened, form: AnswerForm, act: Callable[[UnitOfWork, groups.An
     return None
 
 
-def _group(read: Reading, opened: Opened, group_id: int) -> OpinionGroup:
-    found = groups.get_group(read.session, opened.round, group_id)
-    if opened.owner and found.owner != opened.owner:
+def _group(read: Reading, round_page: Opened, group_id: int) -> OpinionGroup:
+    opinion_group = groups.get_group(read.session, round_page.round, group_id)
+    if round_page.owner and opinion_group.owner != round_page.owner:
         raise PlanNotFound(f"Expected a group {group_id} of this office, but it has none such.")
-    return found
+    return opinion_group
 
 
-def _opinion(read: Reading, opened: Opened, opinion_id: int) -> Opinion:
-    for opinion, _topic in listing.opinions(read.session, opened.round, IS_IN, Opinion.id == opinion_id, limit=1):
+def _opinion(read: Reading, round_page: Opened, opinion_id: int) -> Opinion:
+    for opinion, _topic in listing.opinions(read.session, round_page.round, IS_IN, Opinion.id == opinion_id, limit=1):
         return opinion
-    raise PlanNotFound(f"Expected an opinion {opinion_id} to answer in {opened.round.key}, but there is none.")
+    raise PlanNotFound(f"Expected an opinion {opinion_id} to answer in {round_page.round.key}, but there is none.")

@@ -1,4 +1,4 @@
-"""The accepted topics with what each has changed, and the page on which that is named."""
+"""The pages that list the accepted topics and record the effect of each on the plan."""
 
 from __future__ import annotations
 
@@ -47,116 +47,136 @@ _CHOICES: Final = 20
 def effects(cycle: str, unit: str, number: int) -> str:
     """List the accepted topics, first those without an effect or without a reason for a lost one."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        session, round_ = read.session, opened.round
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        session, round_ = read.session, round_page.round
         edition = _edition_to_explain(read, round_)
-        lacking = set(_unexplained(read, round_, edition) if edition else without_effect(session, round_))
+        incomplete_ids = set(_unexplained(read, round_, edition) if edition else without_effect(session, round_))
         ids = sorted(
-            (one[0] for one in index_of(session, round_) if one[1] in TAKEN), key=lambda one: one not in lacking
+            (one[0] for one in index_of(session, round_) if one[1] in TAKEN), key=lambda one: one not in incomplete_ids
         )
-        part = offset_page("page", len(ids))
-        rows = rows_of(session, round_, OpinionGroup.id.in_(part.slice(ids)), edition=edition)
-        unsent = set(without_effect(session, round_, sent_last(session, round_.document))) if opened.may_work else ()
-        rows.sort(key=lambda one: one.id not in lacking)
-        return opened.render("effects.html", rows=rows, part=part, lacking=lacking, unsent=unsent, edition=edition)
+        page = offset_page("page", len(ids))
+        rows = rows_of(session, round_, OpinionGroup.id.in_(page.slice(ids)), edition=edition)
+        unsent = (
+            set(without_effect(session, round_, sent_last(session, round_.document))) if round_page.may_work else ()
+        )
+        rows.sort(key=lambda row: row.id not in incomplete_ids)
+        return round_page.render(
+            "effects.html", rows=rows, part=page, lacking=incomplete_ids, unsent=unsent, edition=edition
+        )
 
 
 @blueprint.get(f"{GROUP}/effects")
 @signed_in
 def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
-    """Offer what the draft bears out, the object that a topic is about first; once published, ask about losses."""
+    """Offer the draft's changes as effects of a topic, starting with the object that the topic is about.
+
+    After publication, ask for the reasons for any lost effects instead.
+    """
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
-        group, drafts = get_group(read.session, opened.round, group_id), Drafts(read.session, opened.round)
-        if edition := _edition_to_explain(read, opened.round):
-            its = OpinionGroup.id == group.id
-            losses = [one for one in losses_in(read.session, opened.round, its, edition=edition) if one.is_editable]
-            own = TaskFilter(business_key=opened.round.document.plan_key, actor=current_user.actor)
-            return opened.render(
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        group, diff = get_group(read.session, round_page.round, group_id), Drafts(read.session, round_page.round)
+        if edition := _edition_to_explain(read, round_page.round):
+            is_this_group = OpinionGroup.id == group.id
+            losses = [
+                loss
+                for loss in losses_in(read.session, round_page.round, is_this_group, edition=edition)
+                if loss.is_editable
+            ]
+            task_filter = TaskFilter(business_key=round_page.round.document.plan_key, actor=current_user.actor)
+            return round_page.render(
                 "published_effect.html",
-                tasks=read.tasks.find(own, limit=_CHOICES),
+                tasks=read.tasks.find(task_filter, limit=_CHOICES),
                 group=group,
-                rows=rows_of(read.session, opened.round, its, edition=edition),
+                rows=rows_of(read.session, round_page.round, is_this_group, edition=edition),
                 edition=edition,
                 losses=losses,
                 revision=revision_of(losses),
             )
-        named = effects_of(read.session, opened.round, OpinionGroup.id == group.id)
-        words, content = sought_words(request.args.get("q", "")), drafts.new
+        recorded_effects = effects_of(read.session, round_page.round, OpinionGroup.id == group.id)
+        search_terms, content = sought_words(request.args.get("q", "")), diff.new
 
-        def fits(name: str) -> bool:
-            return all(word in fold(name) for word in words)
+        def matches_search(name: str) -> bool:
+            return all(word in fold(name) for word in search_terms)
 
-        changed = [one for one in drafts.changed().items() if fits(one[1].name)]
+        changed = [change for change in diff.changed().items() if matches_search(change[1].name)]
         projects = [
-            (one.uid, one.body.name, years)
-            for one in (content.every(Project) if content else ())
-            if fits(one.body.name) and (years := drafts.changed_budgets(one.uid))
+            (project.uid, project.body.name, years)
+            for project in (content.every(Project) if content else ())
+            if matches_search(project.body.name) and (years := diff.changed_budgets(project.uid))
         ]
-        return opened.render(
+        return round_page.render(
             "effect.html",
             group=group,
-            drafts=drafts,
-            named=[(one.id, drafts.proof_of(one)) for one in named],
-            changed=sorted(changed, key=lambda one: one[0] != group.about)[:_CHOICES],
-            projects=sorted(projects, key=lambda one: one[0] != group.about)[:_CHOICES],
+            drafts=diff,
+            named=[(recorded.id, diff.proof_of(recorded)) for recorded in recorded_effects],
+            changed=sorted(changed, key=lambda change: change[0] != group.about)[:_CHOICES],
+            projects=sorted(projects, key=lambda project: project[0] != group.about)[:_CHOICES],
             has_more=max(len(changed), len(projects)) > _CHOICES,
-            may_name=group.disposition in TAKEN and not opened.round.consultation.published_at,
+            may_name=group.disposition in TAKEN and not round_page.round.consultation.published_at,
         )
 
 
 @blueprint.post(f"{GROUP}/effects")
 @signed_in
 def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Name an effect of a topic, remove one, or explain why one was lost."""
+    """Add an effect to a topic, remove one, or explain why one was lost."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
     if "reason" in request.form:
-        return _explain(opened, group_id)
+        return _explain(round_page, group_id)
     if dropped := sent_number("drop"):
-        transact(lambda uow: drop_effect(uow, opened.within(uow), group_id, dropped))
-        return redirect(opened.url("effect", group_id=group_id), 303)
-    transact(lambda uow: name_effect(uow, opened.within(uow), _sent(group_id)))
+        transact(lambda uow: drop_effect(uow, round_page.within(uow), group_id, dropped))
+        return redirect(round_page.url("effect", group_id=group_id), 303)
+    transact(lambda uow: name_effect(uow, round_page.within(uow), _sent(group_id)))
     flash(_("The effect is saved."), "done")
     with reading() as read:
-        session, round_, task = read.session, opened.round, task_of(read, opened)
+        session, round_, task = read.session, round_page.round, task_of(read, round_page)
         is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISHING
         is_unsent = is_publishing and group_id in without_effect(session, round_, sent_last(session, round_.document))
         if is_unsent or round_.is_final:  # the queue covers neither case, so the list says what is left
-            return redirect(opened.url("effects"), 303)
-        if lacking := without_effect(session, round_):
-            return redirect(opened.url("effect", group_id=lacking[0]), 303)
-        return open_next(read, opened)
+            return redirect(round_page.url("effects"), 303)
+        if incomplete_ids := without_effect(session, round_):
+            return redirect(round_page.url("effect", group_id=incomplete_ids[0]), 303)
+        return open_next(read, round_page)
 
 
-def _explain(opened: Opened, group_id: int) -> Response:
+def _explain(round_page: Opened, group_id: int) -> Response:
     with reading() as read:
-        edition = _edition_to_explain(read, opened.round) or 0
+        edition = _edition_to_explain(read, round_page.round) or 0
     reason, revision = sent_text("reason"), sent_text("revision")
-    transact(lambda uow: explain_losses(uow, opened.within(uow), group_id, reason, edition=edition, revision=revision))
+    transact(
+        lambda uow: explain_losses(uow, round_page.within(uow), group_id, reason, edition=edition, revision=revision)
+    )
     flash(_("The reason is saved."), "done")
     with reading() as read:
-        left = _unexplained(read, opened.round, edition)
-    return redirect(opened.url("effect", group_id=left[0] if left else group_id, edition=edition), 303)
+        remaining_ids = _unexplained(read, round_page.round, edition)
+    return redirect(
+        round_page.url("effect", group_id=remaining_ids[0] if remaining_ids else group_id, edition=edition), 303
+    )
 
 
 def _edition_to_explain(read: Reading, round_: Round) -> int | None:
-    """Return the requested edition, else the current one if it lacks a reason, else the newest; None if unpublished."""
+    """Return the edition whose losses are to be explained, or None if the round is unpublished.
+
+    The default is the current edition if the plan is final or that edition lacks a reason, or else the newest.
+    """
     session, document = read.session, round_.document
     if not round_.consultation.published_at or (newest := last_edition(session, document)) is None:
         return None
-    if (asked := as_id(request.values.get("edition", ""))) and asked <= newest.number:
-        return asked
+    if (requested := as_id(request.values.get("edition", ""))) and requested <= newest.number:
+        return requested
     is_settled = document.state in FINAL_STATES
     return current_edition(session, document) if is_settled or _unexplained(read, round_, None) else newest.number
 
 
 def _unexplained(read: Reading, round_: Round, edition: int | None) -> list[int]:
-    return [one.effect.group_id for one in losses_in(read.session, round_, edition=edition) if one.status.needs_reason]
+    return [
+        loss.effect.group_id for loss in losses_in(read.session, round_, edition=edition) if loss.status.needs_reason
+    ]
 
 
 def _sent(group_id: int) -> Effect:
-    kind = next((one for one in EffectKind if one in request.form), EffectKind.CHANGED)
+    kind = next((candidate for candidate in EffectKind if candidate in request.form), EffectKind.CHANGED)
     value = request.form.get(kind, "")
     if kind in {EffectKind.BOOK, EffectKind.OBSERVATION}:
         return Effect(group_id=group_id, kind=kind, text=value)

@@ -1,4 +1,4 @@
-"""What the forms about a topic ask, and how their entries are read."""
+"""The forms for answering and assigning a topic, and helpers that read submitted fields."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ MOST_CHOICES: Final = 300
 
 
 class AnswerForm(Form):
-    """The answer to a topic. The topic's revision protects it, because an added opinion also outdates an answer."""
+    """The answer to a topic.
+
+    Conflicts are detected by the topic's revision, because an added opinion also makes an answer outdated.
+    """
 
     topic = Text(_l("Name of the topic"), limit=LONGEST_NAME)
     disposition = Choice(_l("Our answer"), DISPOSITIONS)
@@ -71,11 +74,14 @@ class AnswerForm(Form):
 
     @classmethod
     def sent(cls, *, is_new_topic: bool = False) -> AnswerForm:
-        """Return a form that shows the entries, because the page's other buttons send an unfinished answer along."""
+        """Return a form filled with the submitted entries.
+
+        The page's other buttons also submit the unfinished answer, so that it is not lost.
+        """
         return cls({key: sent_text(key) for key in declared_fields(cls)}, is_new_topic=is_new_topic)
 
     def show_other_name(self, name: str) -> None:
-        """Say that a colleague has renamed the topic. Sending the form again replaces that name."""
+        """Report that a colleague has renamed the topic. Submitting the form again replaces that name."""
         self.renames = True
         self.seen_name = None
         self.add_error("topic", conflict_message(name))
@@ -86,40 +92,40 @@ class AnswerForm(Form):
 
 
 def sent_text(name: str) -> str:
-    """Return what was typed into a field."""
+    """Return the cleaned text of a submitted field."""
     return clean_text(request.form.get(name, ""))
 
 
 def sent_number(name: str) -> int:
-    """Return a number that a form carries; 0, which nothing has, for anything else."""
+    """Return the number in a submitted field, or 0 if it has none. No row has the ID 0."""
     return listing.as_id(request.form.get(name, "")) or 0
 
 
 def topic_choices(read: Reading, opened: Opened) -> list[listing.Topic]:
-    """Return the topics that a list offers, by name; any other is reached by typing its name."""
-    return sorted(listing.topics(read.session, opened.round, limit=MOST_CHOICES), key=lambda one: one.topic)
+    """Return the topics for a drop-down list, sorted by name. Users select any others by typing their name."""
+    return sorted(listing.topics(read.session, opened.round, limit=MOST_CHOICES), key=lambda topic: topic.topic)
 
 
 def chosen_group(uow: UnitOfWork, round_: Round) -> OpinionGroup:
-    """Return the group whose name was typed, else the one that was chosen.
+    """Return the group whose name was typed, or else the group that was selected.
 
     Raises:
-        NothingChosen: Neither was.
+        NothingChosen: No name was typed and no group was selected.
     """
     if topic := sent_text("topic"):
         return group_named(uow, round_, topic)
-    if not (chosen := sent_number("into")):
+    if not (group_id := sent_number("into")):
         raise NothingChosen(field="into")
-    return get_group(uow.session, round_, chosen)
+    return get_group(uow.session, round_, group_id)
 
 
 def tell_joined(moved: int, topic: str | None, *, is_answered: bool = False) -> None:
-    """Say how many opinions have gone into a topic, or into none."""
+    """Report how many opinions were moved into a topic, or out of their topics."""
     if topic is None:
         flash(_("Opinions that are without topic and answer again: %(count)s.", count=f"{moved:,}"), "done")
         return
-    told = _("Opinions put into “%(topic)s”: %(count)s.", topic=topic, count=f"{moved:,}")
-    flash(f"{told} {_('They now share the answer to this topic.')}" if is_answered else told, "done")
+    message = _("Opinions put into “%(topic)s”: %(count)s.", topic=topic, count=f"{moved:,}")
+    flash(f"{message} {_('They now share the answer to this topic.')}" if is_answered else message, "done")
 
 
 class AssignmentForm(EditForm[OpinionGroup]):
@@ -143,7 +149,7 @@ class AssignmentForm(EditForm[OpinionGroup]):
 
     @override
     def state_of(self, group: OpinionGroup, /) -> object:
-        """A topic that a colleague has assigned in the meantime is not taken from that office unseen."""
+        """Return the assigned office, so that a colleague's concurrent assignment is detected as a conflict."""
         return group.owner
 
     @override

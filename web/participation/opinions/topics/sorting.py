@@ -1,4 +1,4 @@
-"""The pages on which a person sorts with proposals at hand: wording by wording, or near copies at once."""
+"""The pages for sorting opinions into suggested topics, one text at a time or by clusters of duplicates."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ from workflows.participation.surveys.starting_topics import StartingTopics
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_IN, Opinion, OpinionGroup
 
-_NEW: Final = "new:"  # begins the choice of a topic that does not exist yet
+_NEW: Final = "new:"  # marks the choice of a topic that does not exist yet
 _LINES: Final = 20
 _SETS: Final = 5
 _OF_A_SET: Final = 10
 _OF_ONE_SET: Final = 100
 _WITHOUT_WORKER: Final = 2000
 _ONE_AT_A_TIME: Final = threading.Lock()
-_Act = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # what is told of it, and the acts that can be undone
+_Act = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a message and the IDs for undoing it
 
 
 @blueprint.get(f"{ROUND}/sort")
 @signed_in
 def sort(cycle: str, unit: str, number: int) -> str:
-    """Show a page of unsorted wordings, each with its likeliest topics."""
+    """Show a page of unsorted texts, each with its likeliest topics."""
     with reading() as read:
         return _sort_page(read, open_to_work(read, cycle, unit, number))
 
@@ -56,23 +56,26 @@ def sort(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/sort")
 @signed_in
 def sort_page(cycle: str, unit: str, number: int) -> Response:
-    """Put each wording into the topic that was chosen or named for it."""
+    """Put each text into the topic that was selected or typed for it."""
     return _save(_opened(cycle, unit, number), "sort", _sort, _sort_page)
 
 
 @blueprint.post(f"{ROUND}/sort/undo")
 @signed_in
 def undo_sorting(cycle: str, unit: str, number: int) -> Response:
-    """Take back what was saved last."""
-    opened, acts = _opened(cycle, unit, number), [listing.as_id(one) or 0 for one in sent_text("acts").split(".")]
-    tell_joined(transact(lambda uow: topic_assignment.undo(uow, opened.within(uow), acts[:_LINES])), None)
-    return redirect(opened.url("near_copies" if sent_text("back") == "near_copies" else "sort"), 303)
+    """Undo the most recent sorting."""
+    round_page, action_ids = (
+        _opened(cycle, unit, number),
+        [listing.as_id(action_id) or 0 for action_id in sent_text("acts").split(".")],
+    )
+    tell_joined(transact(lambda uow: topic_assignment.undo(uow, round_page.within(uow), action_ids[:_LINES])), None)
+    return redirect(round_page.url("near_copies" if sent_text("back") == "near_copies" else "sort"), 303)
 
 
 @blueprint.get(f"{ROUND}/copies")
 @signed_in
 def near_copies(cycle: str, unit: str, number: int) -> str:
-    """Show sets of near copies with what differs in them."""
+    """Show the clusters of near-duplicates, with their differences highlighted."""
     with reading() as read:
         return _copies_page(read, open_to_work(read, cycle, unit, number))
 
@@ -80,48 +83,48 @@ def near_copies(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/copies")
 @signed_in
 def join_copies(cycle: str, unit: str, number: int) -> Response:
-    """Join the ticked copies of a set in a topic, or keep them apart."""
+    """Put the ticked duplicates of a cluster into a topic, or keep them apart."""
     return _save(_opened(cycle, unit, number), "near_copies", _join, _copies_page)
 
 
 @blueprint.post(f"{GROUP}/copies")
 @signed_in
 def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
-    """Do the same from the page of a topic, which keeps the answer that is being typed."""
-    opened = _opened(cycle, unit, number)
+    """Add near-duplicates to a topic from its own page, keeping the answer that is being typed."""
+    round_page = _opened(cycle, unit, number)
 
-    def act(uow: UnitOfWork) -> tuple[str, int | None]:
-        begin_work(uow, round_ := opened.within(uow))
+    def join_duplicates(uow: UnitOfWork) -> tuple[str, int | None]:
+        begin_work(uow, round_ := round_page.within(uow))
         group = get_group(uow.session, round_, group_id)
         was_current = group.revision == sent_number("revision")
         return _join(uow, round_, group_id)[0], group.revision if was_current else None
 
     try:
-        told, revision = transact(act)
+        message, revision = transact(join_duplicates)
     except (NothingChosen, GroupChanged) as error:
         flash(_why_not(error), "due")
-        return with_what_is_typed(opened, group_id)
-    flash(told, "done")
-    return with_what_is_typed(opened, group_id, revision)
+        return with_what_is_typed(round_page, group_id)
+    flash(message, "done")
+    return with_what_is_typed(round_page, group_id, revision)
 
 
 @blueprint.get(f"{ROUND}/copies/progress")
 @signed_in
 def comparing(cycle: str, unit: str, number: int) -> str:
-    """Tell a page how far the worker has compared."""
+    """Show the progress of the worker's comparison."""
     with reading() as read:
-        opened = open_to_work(read, cycle, unit, number)
-        return opened.render("_comparing.html", **_progress(read, opened))
+        round_page = open_to_work(read, cycle, unit, number)
+        return round_page.render("_comparing.html", **_progress(read, round_page))
 
 
 @blueprint.post(f"{ROUND}/copies/progress")
 @signed_in
 def compare_now(cycle: str, unit: str, number: int) -> Response:
-    """Compare a portion at once, for whoever does not wait for the worker."""
-    opened = _opened(cycle, unit, number)
+    """Compare a batch of opinions in this request, without waiting for the worker."""
+    round_page = _opened(cycle, unit, number)
     with _ONE_AT_A_TIME:
-        Comparer(composition().engine).compare(opened.round.id, most=_WITHOUT_WORKER)
-    return redirect(opened.url("near_copies"), 303)
+        Comparer(composition().engine).compare(round_page.round.id, most=_WITHOUT_WORKER)
+    return redirect(round_page.url("near_copies"), 303)
 
 
 def _opened(cycle: str, unit: str, number: int) -> Opened:
@@ -129,63 +132,80 @@ def _opened(cycle: str, unit: str, number: int) -> Opened:
         return open_to_work(read, cycle, unit, number)
 
 
-def _progress(read: Reading, opened: Opened) -> dict[str, int]:
-    return listing.count_each(read.session, opened.round, {"total": IS_IN, "uncompared": UNCOMPARED})
+def _progress(read: Reading, round_page: Opened) -> dict[str, int]:
+    return listing.count_each(read.session, round_page.round, {"total": IS_IN, "uncompared": UNCOMPARED})
 
 
-def _proposals(read: Reading, opened: Opened, texts: Sequence[tuple[str, int | None]]) -> dict[str, object]:
-    """Return what both pages offer for texts; the topic that a copy of one is in comes first."""
-    means = means_of(read.session, opened.round)
-    ranked = [list(dict.fromkeys([known, *means.likeliest(text)])) for text, known in texts]
-    wanted = select(OpinionGroup).where(OpinionGroup.id.in_({one for its in ranked for one in its if one}))
-    groups = {one.id: one for one in read.session.scalars(wanted)}
-    starting = StartingTopics(read.session, opened.round, read.now)
+def _proposals(read: Reading, round_page: Opened, texts: Sequence[tuple[str, int | None]]) -> dict[str, object]:
+    """Return the template values that suggest topics for texts. The topic of a near-duplicate comes first."""
+    means = means_of(read.session, round_page.round)
+    ranked = [list(dict.fromkeys([known_group_id, *means.likeliest(text)])) for text, known_group_id in texts]
+    query = select(OpinionGroup).where(
+        OpinionGroup.id.in_({group_id for ranking in ranked for group_id in ranking if group_id})
+    )
+    groups = {group.id: group for group in read.session.scalars(query)}
+    starting = StartingTopics(read.session, round_page.round, read.now)
     proposals = []
     for (text, _known), group_ids in zip(texts, ranked, strict=True):
         existing = [groups[group_id] for group_id in group_ids if group_id and group_id in groups]
-        new = [{"id": _NEW + name, "topic": name, "disposition": None} for name in starting.likeliest(text)]
-        proposals.append([*existing, *new][:3])
-    choices = topic_choices(read, opened)
+        new_topics = [{"id": _NEW + name, "topic": name, "disposition": None} for name in starting.likeliest(text)]
+        proposals.append([*existing, *new_topics][:3])
+    choices = topic_choices(read, round_page)
     return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "typed": sent_text}
 
 
-def _sort_page(read: Reading, opened: Opened, wrong: str = "") -> str:
-    session, round_ = read.session, opened.round
-    left, newest = listing.count(session, round_, UNSORTED)
-    part = offset_page("page", topic_assignment.count_wordings(session, round_), size=_LINES)
-    lines = topic_assignment.unsorted(session, round_, Opinion.id <= newest, skip=part.offset, limit=_LINES)
-    offered = _proposals(read, opened, [(one.text, None) for one, _times in lines]) | _progress(read, opened)
-    shown = {"left": left, "newest": newest, "part": part, "lines": lines, "wrong": wrong}
-    shown["by_object"] = listing.count(session, round_, *BY_OBJECT)[0]
-    return opened.render("sort.html", set_count=near_duplicates.count_sets(session, round_), **shown, **offered)
+def _sort_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
+    session, round_ = read.session, round_page.round
+    unsorted_count, newest = listing.count(session, round_, UNSORTED)
+    page = offset_page("page", topic_assignment.count_wordings(session, round_), size=_LINES)
+    texts = topic_assignment.unsorted(session, round_, Opinion.id <= newest, skip=page.offset, limit=_LINES)
+    suggestions = _proposals(read, round_page, [(opinion.text, None) for opinion, _times in texts]) | _progress(
+        read, round_page
+    )
+    context = {"left": unsorted_count, "newest": newest, "part": page, "lines": texts, "wrong": error_message}
+    context["by_object"] = listing.count(session, round_, *BY_OBJECT)[0]
+    return round_page.render(
+        "sort.html", set_count=near_duplicates.count_sets(session, round_), **context, **suggestions
+    )
 
 
-def _copies_page(read: Reading, opened: Opened, wrong: str = "") -> str:
-    session, round_, label = read.session, opened.round, request.args.get("of", "").replace("\0", "")
-    part = offset_page("page", near_duplicates.count_sets(session, round_), size=_SETS)
-    one = near_duplicates.sets(session, round_, Opinion.alike == label, limit=1, lines=_OF_ONE_SET) if label else []
-    sets = one or near_duplicates.sets(session, round_, skip=part.offset, limit=_SETS, lines=_OF_A_SET)
-    texts = [(its.lines[0][0].text, its.beside[0].group_id if its.beside else None) for its in sets]
-    offered = _proposals(read, opened, texts) | _progress(read, opened)
-    shown = {"sets": sets, "of": label if one else None, "part": part, "wrong": wrong, "set_count": part.total}
-    return opened.render("copies.html", left=listing.count(session, round_, UNSORTED)[0], **shown, **offered)
+def _copies_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
+    session, round_, label = read.session, round_page.round, request.args.get("of", "").replace("\0", "")
+    page = offset_page("page", near_duplicates.count_sets(session, round_), size=_SETS)
+    expanded = (
+        near_duplicates.sets(session, round_, Opinion.alike == label, limit=1, lines=_OF_ONE_SET) if label else []
+    )
+    clusters = expanded or near_duplicates.sets(session, round_, skip=page.offset, limit=_SETS, lines=_OF_A_SET)
+    texts = [(cluster.lines[0][0].text, cluster.beside[0].group_id if cluster.beside else None) for cluster in clusters]
+    suggestions = _proposals(read, round_page, texts) | _progress(read, round_page)
+    context = {
+        "sets": clusters,
+        "of": label if expanded else None,
+        "part": page,
+        "wrong": error_message,
+        "set_count": page.total,
+    }
+    return round_page.render("copies.html", left=listing.count(session, round_, UNSORTED)[0], **context, **suggestions)
 
 
-def _save(opened: Opened, name: str, act: _Act, page: Callable[[Reading, Opened, str], str]) -> Response:
+def _save(
+    round_page: Opened, endpoint: str, action: _Act, render_page: Callable[[Reading, Opened, str], str]
+) -> Response:
+    """Run a sorting action and redirect, or show the page again with the error."""
     try:
-        told, acts = transact(lambda uow: act(uow, opened.within(uow)))
+        message, action_ids = transact(lambda uow: action(uow, round_page.within(uow)))
     except (NothingChosen, GroupRefused, GroupChanged, PlanNotFound) as error:
         with reading() as read:
             status = 422 if isinstance(error, NothingChosen | GroupRefused) else 409
-            return make_response(page(read, opened, _why_not(error)), status)
-    flash(told, "done")
-    undo = ".".join(map(str, acts))
+            return make_response(render_page(read, round_page, _why_not(error)), status)
+    flash(message, "done")
+    undo = ".".join(map(str, action_ids))
     with reading() as read:
-        count_left = topic_assignment.count_wordings if name == "sort" else near_duplicates.count_sets
-        if not count_left(read.session, opened.round):
-            return open_next(read, opened, undo=undo)
-    place = {one: request.args.get(one) for one in ("page", "of")}
-    return redirect(opened.url(name, undo=undo or None, **place), 303)
+        count_left = topic_assignment.count_wordings if endpoint == "sort" else near_duplicates.count_sets
+        if not count_left(read.session, round_page.round):
+            return open_next(read, round_page, undo=undo)
+    url_arguments = {key: request.args.get(key) for key in ("page", "of")}
+    return redirect(round_page.url(endpoint, undo=undo or None, **url_arguments), 303)
 
 
 def _why_not(error: Exception) -> str:
@@ -196,60 +216,68 @@ def _why_not(error: Exception) -> str:
     return str(_("Some of these opinions have changed in the meantime, so nothing was done. Look again."))
 
 
-def _digests(most: int) -> list[str]:
-    return [one.replace("\0", "") for one in request.form.getlist("wording")[:most]]
+def _digests(limit: int) -> list[str]:
+    return [digest.replace("\0", "") for digest in request.form.getlist("wording")[:limit]]
 
 
-def _topic_name(line: str) -> str:
-    chosen = sent_text(f"into-{line}")
-    return sent_text(f"topic-{line}") or (chosen.removeprefix(_NEW) if chosen.startswith(_NEW) else "")
+def _topic_name(row_key: str) -> str:
+    chosen = sent_text(f"into-{row_key}")
+    return sent_text(f"topic-{row_key}") or (chosen.removeprefix(_NEW) if chosen.startswith(_NEW) else "")
 
 
-def _topic_for(uow: UnitOfWork, round_: Round, line: str) -> int:
-    named = _topic_name(line)
-    return group_named(uow, round_, named).id if named else sent_number(f"into-{line}")
+def _topic_for(uow: UnitOfWork, round_: Round, row_key: str) -> int:
+    name = _topic_name(row_key)
+    return group_named(uow, round_, name).id if name else sent_number(f"into-{row_key}")
 
 
 def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
     begin_work(uow, round_)
-    meant = [one for one in _digests(_LINES) if _topic_name(one) or sent_number(f"into-{one}")]
-    if not meant:
+    digests = [digest for digest in _digests(_LINES) if _topic_name(digest) or sent_number(f"into-{digest}")]
+    if not digests:
         raise NothingChosen
-    shown, chosen = Opinion.id <= sent_number("newest"), defaultdict(list)
-    still = topic_assignment.unsorted(uow.session, round_, shown, Opinion.digest.in_(meant), limit=_LINES)
-    for one, _times in still:
-        chosen[_topic_for(uow, round_, one.digest)].append(one.digest)
-    told, acts = _put(uow, round_, {group: shown & Opinion.digest.in_(its) for group, its in chosen.items()})
-    if gone := len(meant) - len(still):
-        told += " " + _(
-            "Rows skipped, since somebody has sorted or changed them in the meantime: %(count)s.", count=gone
+    was_shown, digests_by_group = Opinion.id <= sent_number("newest"), defaultdict(list)
+    still_unsorted = topic_assignment.unsorted(
+        uow.session, round_, was_shown, Opinion.digest.in_(digests), limit=_LINES
+    )
+    for opinion, _times in still_unsorted:
+        digests_by_group[_topic_for(uow, round_, opinion.digest)].append(opinion.digest)
+    message, action_ids = _put(
+        uow,
+        round_,
+        {group: was_shown & Opinion.digest.in_(group_digests) for group, group_digests in digests_by_group.items()},
+    )
+    if skipped := len(digests) - len(still_unsorted):
+        message += " " + _(
+            "Rows skipped, since somebody has sorted or changed them in the meantime: %(count)s.", count=skipped
         )
-    return told, acts
+    return message, action_ids
 
 
 def _join(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[str, list[int]]:
     begin_work(uow, round_)
-    label, meant = sent_text("set"), _digests(_OF_ONE_SET)
-    shown = (Opinion.alike == label) & (Opinion.id <= sent_number("set-newest"))
-    which = shown & Opinion.digest.in_(meant)
+    label, digests = sent_text("set"), _digests(_OF_ONE_SET)
+    was_shown = (Opinion.alike == label) & (Opinion.id <= sent_number("set-newest"))
+    selection = was_shown & Opinion.digest.in_(digests)
     if sent_text("rest"):
-        which |= shown & Opinion.digest.not_in(sent_text("rest").split()[:_OF_ONE_SET])
-    elif not meant:
+        selection |= was_shown & Opinion.digest.not_in(sent_text("rest").split()[:_OF_ONE_SET])
+    elif not digests:
         raise NothingChosen
-    if listing.count(uow.session, round_, UNSORTED, shown)[0] != sent_number("set-size"):
+    if listing.count(uow.session, round_, UNSORTED, was_shown)[0] != sent_number("set-size"):
         raise GroupChanged
     if "apart" in request.form:
-        count = near_duplicates.keep_apart(uow, round_, which)
+        count = near_duplicates.keep_apart(uow, round_, selection)
         return str(_("Opinions kept apart, to be sorted one by one: %(count)s.", count=f"{count:,}")), []
     if not (group_id := group_id or _topic_for(uow, round_, label)):
         raise NothingChosen
-    return _put(uow, round_, {group_id: which})
+    return _put(uow, round_, {group_id: selection})
 
 
-def _put(uow: UnitOfWork, round_: Round, chosen: dict[int, ColumnElement[bool]]) -> tuple[str, list[int]]:
-    acts = topic_assignment.put(uow, round_, chosen)
-    count = f"{sum(one.count for one in acts):,}"
-    told = _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=count, topics=len(acts))
-    if answered := sum(one.count for one in acts if uow.session.get_one(OpinionGroup, one.group_id).disposition):
-        told += " " + _("Of these, %(count)s received their topic's existing answer.", count=f"{answered:,}")
-    return told, [one.id for one in acts]
+def _put(uow: UnitOfWork, round_: Round, conditions_by_group: dict[int, ColumnElement[bool]]) -> tuple[str, list[int]]:
+    actions = topic_assignment.put(uow, round_, conditions_by_group)
+    count = f"{sum(action.count for action in actions):,}"
+    message = _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=count, topics=len(actions))
+    if answered := sum(
+        action.count for action in actions if uow.session.get_one(OpinionGroup, action.group_id).disposition
+    ):
+        message += " " + _("Of these, %(count)s received their topic's existing answer.", count=f"{answered:,}")
+    return message, [action.id for action in actions]

@@ -34,7 +34,7 @@ _SAMPLE: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class ReplyRecord:
-    """What an import added, for its result page and its undo."""
+    """A summary of an import, for its result page and for undoing it."""
 
     survey_id: int
     created: bool
@@ -42,7 +42,7 @@ class ReplyRecord:
 
 
 class Preview:
-    """What importing a stored file would do."""
+    """The replies in a stored file, divided into new, edited and already imported ones."""
 
     def __init__(self, session: Session, stored: StoredImport) -> None:
         survey_id = options_of(stored)["survey"]
@@ -52,20 +52,25 @@ class Preview:
         questions = self.survey.questions if self.survey else []
         first_key = self.survey.next_key if self.survey else 1
         self.converted = convert(self.file, stored.scope, questions, self.uses, first_key=first_key)
-        known = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
-        missing = Counter(key.rpartition(":")[0] for key in known.difference(self.file.keys))
+        known_keys = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
+        missing = Counter(key.rpartition(":")[0] for key in known_keys.difference(self.file.keys))
         self.new: list[NewReply] = []
-        self.edited: list[NewReply] = []  # They have the time of an imported row that the file no longer contains.
-        for one in self.converted.replies:
-            if one.key not in known:
-                minute = one.key.rpartition(":")[0]
-                (self.edited if minute and missing[minute] > 0 else self.new).append(one)
+        # These share a timestamp with an imported row that the file now lacks.
+        self.edited: list[NewReply] = []
+        for reply in self.converted.replies:
+            if reply.key not in known_keys:
+                minute = reply.key.rpartition(":")[0]
+                (self.edited if minute and missing[minute] > 0 else self.new).append(reply)
                 missing[minute] -= 1
         self.known = len(self.converted.replies) - len(self.new)
 
 
 def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> Parsed:
-    """Read an upload. Without a survey, it continues the one that has its timestamped rows, or starts a new one."""
+    """Read an upload.
+
+    If no survey is given, the import goes to the survey that already has some of its timestamped rows, or else to a new
+    survey.
+    """
     file = read_replies(content)
     if survey is None and file.has_timestamps:
         sample = file.keys[:_SAMPLE] + file.keys[-_SAMPLE:]
@@ -95,9 +100,10 @@ def apply_replies(
     if with_known and preview.file.has_timestamps:
         replies += preview.edited
     elif with_known:
-        new = {one.key for one in replies}
+        new_keys = {reply.key for reply in replies}
         replies = [
-            one if one.key in new else replace(one, key=f"{one.key}.{stored.id}") for one in preview.converted.replies
+            reply if reply.key in new_keys else replace(reply, key=f"{reply.key}.{stored.id}")
+            for reply in preview.converted.replies
         ]
     survey = preview.survey or create_survey(uow, stored.scope, draft.get("title", ""), questions)
     if replies:
@@ -109,7 +115,7 @@ def apply_replies(
     stored.undo, stored.options = dump(record), dump({"targets": targets})
     outcome = {"survey": survey.id, "added": len(replies), "invited": draft["invited"]}
     outcome["other_sheets"] = preview.file.other_sheets
-    keys = (f"{survey.id}/{one.key}" for one in (replies if with_known else preview.converted.replies))
+    keys = (f"{survey.id}/{reply.key}" for reply in (replies if with_known else preview.converted.replies))
     mark_applied(stored, outcome=outcome, rejected="", now=uow.now, item_keys=keys)
     return record
 
@@ -124,6 +130,6 @@ def _repeated_uses(session: Session, file: ReplyFile, survey: Survey) -> list[Co
         targets |= parse(options)["targets"]
     pairs = zip(file.columns, suggest_uses(file, survey.unit, survey.questions), strict=True)
     return [
-        use if use.target.isdecimal() else replace(use, target=targets.get(one.heading, use.target))
-        for one, use in pairs
+        use if use.target.isdecimal() else replace(use, target=targets.get(column.heading, use.target))
+        for column, use in pairs
     ]

@@ -46,7 +46,7 @@ def marked_header(sheet: Sheet) -> int | None:
     """Return the index of the fullest row that has the heading of timestamps or form numbers."""
     widths = {}
     for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
-        plain = [plain_heading(shown(one)) for one in row.values if one]
+        plain = [plain_heading(shown(cell)) for cell in row.values if cell]
         if plain[1:] and (any(map(TIME_COLUMN.fullmatch, plain)) or NUMBER_COLUMN.fullmatch(plain[0])):
             widths[index] = (bool(NUMBER_COLUMN.fullmatch(plain[0])), len(plain))
     return max(widths, key=widths.__getitem__, default=None)
@@ -66,20 +66,20 @@ def columns_of(sheet: Sheet) -> list[Column]:
         if is_numbered and _DISTRICT_ROW.fullmatch(row[0]) and not any(row[1:]):
             district = row[0]
         elif row not in rows[start:end] and not SUMMARY.fullmatch(plain_heading(next(filter(None, row), ""))):
-            for at, value in enumerate(source.values):
-                if row[at] and isinstance(value, str) and (lines := value.splitlines())[1:]:
-                    row[at] = "\n".join(filter(None, map(text, lines)))
-            for at, above in enumerate(replies[-1] if replies else ()):
-                if repeats(row[at]) or (source.number, at) in merged:
-                    row[at] = above
+            for index, value in enumerate(source.values):
+                if row[index] and isinstance(value, str) and (lines := value.splitlines())[1:]:
+                    row[index] = "\n".join(filter(None, map(text, lines)))
+            for index, above in enumerate(replies[-1] if replies else ()):
+                if repeats(row[index]) or (source.number, index) in merged:
+                    row[index] = above
             replies.append(row)
             districts.append(district)
     if is_numbered and _ends_with_sums(replies):
         del replies[-1], districts[-1]
     columns = [Column("อำเภอ", districts)] if district else []
     has_answers = [any(row[is_numbered:]) for row in replies]
-    for heading, indexes in groupby(range(width), lambda at: names[at][0]):
-        parts = [Column(names[at][1], [row[at] for row in replies]) for at in indexes]
+    for heading, indexes in groupby(range(width), lambda index: names[index][0]):
+        parts = [Column(names[index][1], [row[index] for row in replies]) for index in indexes]
         columns += _below(heading, parts, has_answers)
     return columns
 
@@ -93,11 +93,13 @@ def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]
 def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
     """Return the range of the one or two heading rows."""
     marked, filled = marked_header(sheet), [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
-    start = next((at for at, count in enumerate(filled) if 2 * count > max(filled)), 0) if marked is None else marked
+    start = (
+        next((index for index, count in enumerate(filled) if 2 * count > max(filled)), 0) if marked is None else marked
+    )
     if start + 1 == len(rows):
         return start, start + 1
     upper, lower, number = rows[start], rows[start + 1], sheet.rows[start].number
-    has_spans = any(one.first_row == number and one.last_column > one.first_column for one in sheet.merged)
+    has_spans = any(span.first_row == number and span.last_column > span.first_column for span in sheet.merged)
     fills_gaps = any(below and not above for above, below in zip(upper, lower, strict=True))
     starts_later = bool(upper[0]) and not lower[0] and any(row[0] for row in rows[start + 2 : start + 3])
     return start, start + (2 if fills_gaps and (has_spans or starts_later) else 1)
@@ -106,37 +108,39 @@ def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
 def _names(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
     """Return each column's heading and subheading. A heading extends over the subheadings to its right."""
     names, heading = [], ""
-    for at, (above, below) in enumerate(zip(upper, lower, strict=True)):
+    for index, (above, below) in enumerate(zip(upper, lower, strict=True)):
         heading = above or (heading if below else "")
-        names.append((heading, below) if heading else (below or letters(at), ""))
+        names.append((heading, below) if heading else (below or letters(index), ""))
     return names
 
 
 def _below(heading: str, parts: Sequence[Column], has_answers: Sequence[bool]) -> Iterator[Column]:
     """Yield the columns below one heading. Options that each have a column of ticks become one question."""
-    marks = {cell for one in parts for cell in one.cells if cell} - _CROSSES
+    marks = {cell for column in parts for cell in column.cells if cell} - _CROSSES
     if marks and marks <= _MARKS:  # Next to ticks, a cross means "no".
-        parts = [Column(one.heading, ["" if cell in _CROSSES else cell for cell in one.cells]) for one in parts]
-    options = [one for one in parts if one.heading and set(one.cells) <= TICKED | _UNTICKED]
-    rest = [one for one in parts if one not in options]
-    if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", one.heading) for one in rest):
-        ticked = ([one.heading if cell in TICKED else "" for cell in one.cells] for one in options)
+        parts = [
+            Column(column.heading, ["" if cell in _CROSSES else cell for cell in column.cells]) for column in parts
+        ]
+    options = [column for column in parts if column.heading and set(column.cells) <= TICKED | _UNTICKED]
+    rest = [column for column in parts if column not in options]
+    if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", column.heading) for column in rest):
+        ticked = ([column.heading if cell in TICKED else "" for cell in column.cells] for column in options)
         yield Column(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
         parts = rest
-    for one in parts:
-        cells = one.cells
+    for column in parts:
+        cells = column.cells
         if any(cells) and set(filter(None, cells)) <= _MARKS:
             cells = tick_answers(cells, has_answers)
-        yield Column(f"{heading} [{one.heading}]" if one.heading else heading, cells)
+        yield Column(f"{heading} [{column.heading}]" if column.heading else heading, cells)
 
 
 def _ends_with_sums(rows: Sequence[Sequence[str]]) -> bool:
-    """Tell whether numbered rows are followed by their totals without a label."""
+    """Return whether numbered rows are followed by their totals without a label."""
     if not rows[2:] or rows[-1][0] or not rows[-2][0]:
         return False
     return all(
-        arabic(cell) == str(sum(int(row[at]) for row in rows[:-1] if re.fullmatch(r"\d{1,9}", row[at])))
-        for at, cell in enumerate(rows[-1])
+        arabic(cell) == str(sum(int(row[index]) for row in rows[:-1] if re.fullmatch(r"\d{1,9}", row[index])))
+        for index, cell in enumerate(rows[-1])
         if cell
     )
 

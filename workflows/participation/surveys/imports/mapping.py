@@ -60,20 +60,20 @@ _MAX_WRAPS: Final = 3  # line breaks within one option
 
 DISTRICT: Final = "district"
 SECTOR: Final = "sector"
-SECTOR_ORDER: Final = tuple(one.value for one in reversed(Sector))
+SECTOR_ORDER: Final = tuple(sector.value for sector in reversed(Sector))
 """The order of the sectors on the forms, which gives them their numbers on paper."""
 _HEADINGS: Final = {DISTRICT: "อำเภอ|district", SECTOR: "ภาคส่วน|sector"}
 _HINTS: Final = {DISTRICT: "พื้นที่|อาศัย|ภูมิลำเนา", SECTOR: "ในฐานะ|สถานะ|ประเภท|กลุ่มผู้|สังกัด"}
-_KINDS: Final = frozenset(one.value for one in QuestionKind)
+_KINDS: Final = frozenset(kind.value for kind in QuestionKind)
 
 
 def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tuple[str, ...]]:
-    """Return the likely kind and options. In a larger file, what only one person chose counts as "other"."""
+    """Return a question's likely kind and options. In a larger file, an answer given once counts as "other"."""
     answers = Counter(filter(None, cells))
     is_small = answers.total() < _SMALL_FILE
-    stray = {one for one, count in answers.items() if count == 1 and one not in _SCALES[-1]}
+    stray = {answer for answer, count in answers.items() if count == 1 and answer not in _SCALES[-1]}
     on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
-    levels = {_plain(_SCORE.sub("", one)) for one in on_scale} - _NOT_RATED
+    levels = {_plain(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
     if set("345") <= levels - _MISSING_CODES <= set("12345"):
         levels -= _MISSING_CODES
     for scale in _SCALES if levels - {"0", "1"} and not asks_for_number(heading) else ():
@@ -81,19 +81,19 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
             return QuestionKind.RATING, scale
     counts = _count_options(answers)
     options = tuple(
-        one
-        for one, count in counts.most_common(MAX_OPTIONS)
-        if len(one) <= MAX_LABEL and not _OTHER.match(one) and (count > 1 or (is_small and len(one) <= _SHORT))
+        option
+        for option, count in counts.most_common(MAX_OPTIONS)
+        if len(option) <= MAX_LABEL and not _OTHER.match(option) and (count > 1 or (is_small and len(option) <= _SHORT))
     )
-    repeated = sum(counts[one] for one in options if counts[one] > 1 and not is_no_comment(one))
-    unique = sum(count for one, count in counts.items() if count == 1 or one not in options)
+    repeated = sum(counts[option] for option in options if counts[option] > 1 and not is_no_comment(option))
+    unique = sum(count for option, count in counts.items() if count == 1 or option not in options)
     if _FREE_TEXT.search(heading) or unique > repeated * (2 if is_small else 1):
         return QuestionKind.TEXT, options
     return QuestionKind.MULTIPLE if counts.total() > answers.total() else QuestionKind.SINGLE, options
 
 
 def asks_for_number(heading: str) -> bool:
-    """Tell whether a question's numbers are counts or codes, and so neither scores nor ticks."""
+    """Return whether a question's numbers are counts or codes, and so neither scores nor ticks."""
     return bool(_NO_SCALE.search(heading))
 
 
@@ -107,10 +107,10 @@ class AnswerReader:
         self._uses_codes = question.has_codes
         if self._uses_codes:
             self._numbers |= {str(number): number for number, _text in numbered}
-        self._longest = max((len(_SEPARATOR.split(one)) for one in question.options), default=1)
+        self._longest = max((len(_SEPARATOR.split(option)) for option in question.options), default=1)
 
     def read(self, cell: str) -> Answer | None:
-        """Return the answer in a cell. Whatever matches no option becomes "other" with its text."""
+        """Return the answer in a cell. Text that matches no option becomes an "other" answer."""
         if self._kind is not QuestionKind.MULTIPLE:
             cell = cell.replace("\n", " ")
         if self._kind is QuestionKind.TEXT or not cell:
@@ -125,7 +125,7 @@ class AnswerReader:
         longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
         while start < len(parts):  # The odd parts are separators. The longest matching option wins.
             ends = range(min(len(parts), start + longest), start, -2)
-            end = next((one for one in ends if self._find("".join(parts[start:one]))), start + 1)
+            end = next((stop for stop in ends if self._find("".join(parts[start:stop]))), start + 1)
             if text := "".join(parts[start:end]).strip():
                 chosen.add(number := self._find(text))
                 rest += [text] if number == OTHER else []
@@ -142,11 +142,12 @@ def _plain(text: str) -> str:
 
 
 def _count_options(answers: Counter[str]) -> Counter[str]:
+    """Split the cells into options, rejoining options that contain a separator, and count each option."""
     has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?!\s)", cell)) > answers.total()
     separator = r"[;,]?\n|" + (";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])")
-    split = {cell: [one.strip() for one in re.split(separator, cell) if one.strip()] for cell in answers}
+    split = {cell: [part.strip() for part in re.split(separator, cell) if part.strip()] for cell in answers}
     joined = _inseparable(list(split.values()))
-    unwrapped = {_plain(one) for parts in split.values() for one in parts}
+    unwrapped = {_plain(part) for parts in split.values() for part in parts}
     counts, spellings = Counter[str](), dict[str, str]()
     for cell, parts in split.items():
         options, lines = parts[:1], (re.split(separator, line) for line in cell.splitlines())
@@ -160,8 +161,8 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
                 options[-1] += (" " if is_break else ", ") + pair[1]
             else:
                 options.append(pair[1])
-        for one in options:
-            counts[spellings.setdefault(_plain(one), one)] += answers[cell]
+        for option in options:
+            counts[spellings.setdefault(_plain(option), option)] += answers[cell]
     return counts
 
 
@@ -173,17 +174,17 @@ def _inseparable(rows: Sequence[Sequence[str]]) -> set[tuple[str, str]]:
         for first, second in pairwise(["", *row, ""]):
             after[first].add(second)
             before[second].add(first)
-    endings = {end for end, starts in before.items() if all(one and after[one] == {end} for one in starts)}
-    beginnings = {start for start, ends in after.items() if all(one and before[one] == {start} for one in ends)}
+    endings = {end for end, starts in before.items() if all(start and after[start] == {end} for start in starts)}
+    beginnings = {start for start, ends in after.items() if all(end and before[end] == {start} for end in ends)}
     return {(start, end) for start, ends in after.items() for end in ends if start in beginnings or end in endings}
 
 
 @dataclass(frozen=True, slots=True)
 class ColumnUse:
-    """How a column is imported."""
+    """The way in which a column is imported."""
 
     target: str  # `district`, `sector`, a question's key, the kind of a new question, or empty to skip it
-    options: tuple[str, ...] = ()  # those to add to the question
+    options: tuple[str, ...] = ()  # the options to add to the question
 
 
 @dataclass(slots=True)
@@ -198,22 +199,37 @@ class Converted:
 def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> list[ColumnUse]:
     """Return the likely use of each column."""
     uses: list[ColumnUse] = []
-    has_ticks = any(_holds_ticks(one.cells) and not all(one.cells) for one in file.columns)
+    has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
     has_answers = _has_answers(file)
     for column in file.columns:
-        taken, name = {one.target for one in uses}, _name(column.heading)
-        same = [one for one in questions if str(one.key) not in taken and name in (_name(one.text), _name(one.heading))]
-        if same:
-            exact = next((one for one in same if column.heading in (one.heading, one.text)), same[0])
+        used_targets, name = {use.target for use in uses}, _name(column.heading)
+        matching = [
+            question
+            for question in questions
+            if str(question.key) not in used_targets and name in (_name(question.text), _name(question.heading))
+        ]
+        if matching:
+            exact = next(
+                (question for question in matching if column.heading in (question.heading, question.text)), matching[0]
+            )
             uses.append(ColumnUse(str(exact.key), _new_options(exact, _for_question(exact, column, has_answers))))
-        elif group := next((one for one in _HEADINGS if one not in taken and _holds(column, one, unit)), None):
+        elif group := next(
+            (
+                group_name
+                for group_name in _HEADINGS
+                if group_name not in used_targets and _holds(column, group_name, unit)
+            ),
+            None,
+        ):
             uses.append(ColumnUse(group))
         elif SUMMARY.fullmatch(name) and not file.has_timestamps:
             uses.append(ColumnUse(""))
         else:
             stem = column.heading.rpartition("[")[0]  # The rows of a grid share their options.
-            grid = [one for one in file.columns if one is column or (stem and one.heading.startswith(f"{stem}["))]
-            heading, cells = unnumbered(column.heading), [cell for one in grid for cell in one.cells]
+            grid = [
+                other for other in file.columns if other is column or (stem and other.heading.startswith(f"{stem}["))
+            ]
+            heading, cells = unnumbered(column.heading), [cell for other in grid for cell in other.cells]
             if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
                 kind, options = QuestionKind.SINGLE, TICK_OPTIONS
             else:
@@ -224,7 +240,7 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> l
 
 def require_distinct(uses: Sequence[ColumnUse]) -> None:
     """Raise `ColumnRepeated` if two columns have the same target."""
-    targets = [one.target for one in uses if one.target and one.target not in _KINDS]
+    targets = [use.target for use in uses if use.target and use.target not in _KINDS]
     if len(set(targets)) < len(targets):
         raise ColumnRepeated
 
@@ -257,7 +273,7 @@ def convert(
 
 
 def _has_answers(file: ReplyFile) -> list[bool]:
-    return [any(row) for row in zip(*(one.cells for one in file.columns), strict=True)]
+    return [any(row) for row in zip(*(column.cells for column in file.columns), strict=True)]
 
 
 def _holds_ticks(cells: Sequence[str]) -> bool:
@@ -273,17 +289,17 @@ def _for_question(question: Question, column: Column, has_answers: Sequence[bool
 def _merge_question(questions: list[Question], column: Column, use: ColumnUse, first_key: int) -> Question | None:
     """Add or extend the column's question in the list, and return it. A new key is at least `first_key`."""
     if use.target in _KINDS:
-        kind, key = QuestionKind(use.target), max([first_key, *(one.key + 1 for one in questions)])
+        kind, key = QuestionKind(use.target), max([first_key, *(question.key + 1 for question in questions)])
         text = shortened(unnumbered(column.heading), MAX_LABEL - 10)
-        text += f" ({key})" if any(one.text == text for one in questions) else ""
+        text += f" ({key})" if any(question.text == text for question in questions) else ""
         questions.append(
             Question(key, text, kind, FIVE_LEVELS if kind is QuestionKind.RATING and not use.options else ())
         )
         use = replace(use, target=str(key))
-    for index, one in enumerate(questions):
-        if str(one.key) == use.target:
-            options = () if one.kind is QuestionKind.TEXT else tuple(dict.fromkeys(one.options + use.options))
-            questions[index] = replace(one, options=options, heading=column.heading)
+    for index, question in enumerate(questions):
+        if str(question.key) == use.target:
+            options = () if question.kind is QuestionKind.TEXT else tuple(dict.fromkeys(question.options + use.options))
+            questions[index] = replace(question, options=options, heading=column.heading)
             return questions[index]
     return None
 
@@ -293,8 +309,8 @@ def _new_options(question: Question, column: Column) -> tuple[str, ...]:
     if question.has_other or question.kind in (QuestionKind.TEXT, QuestionKind.RATING):
         return ()
     reader = AnswerReader(question)
-    found = (one for one in infer_question("", column.cells)[1] if not one.isdecimal())
-    return tuple(one for one in found if reader.read(one) == Answer((OTHER,), one))[
+    options = (option for option in infer_question("", column.cells)[1] if not option.isdecimal())
+    return tuple(option for option in options if reader.read(option) == Answer((OTHER,), option))[
         : MAX_OPTIONS - len(question.options)
     ]
 
@@ -304,6 +320,7 @@ def _name(heading: str) -> str:
 
 
 def _holds(column: Column, group: str, unit: str) -> bool:
+    """Return whether a column holds the district or the sector, as named by `group`."""
     name = _name(column.heading)
     if re.fullmatch(_HEADINGS[group], name):
         return True
@@ -321,7 +338,7 @@ def _codes(column: Column, group: str, unit: str, *, by_number: bool = False) ->
         return (areas.by_name(cell, (DISTRICT_DIGITS,)).area or "")[:DISTRICT_DIGITS]
 
     find: Callable[[str], str | None] = district if group == DISTRICT else SECTORS.meant
-    known = tuple(districts_of(unit)) if group == DISTRICT else SECTOR_ORDER
-    numbered = {str(number): code for number, code in enumerate(known, 1) if by_number}
+    valid_codes = tuple(districts_of(unit)) if group == DISTRICT else SECTOR_ORDER
+    numbered = {str(number): code for number, code in enumerate(valid_codes, 1) if by_number}
     codes = {cell: numbered.get(arabic(cell)) or find(cell) or "" for cell in set(column.cells) if cell}
-    return [codes[cell] if codes.get(cell) in known else "" for cell in column.cells]
+    return [codes[cell] if codes.get(cell) in valid_codes else "" for cell in column.cells]

@@ -37,7 +37,7 @@ _TIME: Final = re.compile(r"(?:,? |T)(\d{1,2})[:.](\d\d)(?:[:.]\d\d)? ?([AP]M|à¸
 
 @dataclass(slots=True)
 class ReplyFile:
-    """What is stored of a file until it is imported."""
+    """The parts of a file that are stored until it is imported."""
 
     columns: list[Column] = field(default_factory=list)
     keys: list[str] = field(default_factory=list)
@@ -54,12 +54,14 @@ def unnumbered(label: str) -> str:
 def read_replies(content: bytes) -> ReplyFile:
     """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
     opened = open_file(_unzipped(content))
-    sheet = max(opened.sheets, key=lambda one: (marked_header(one) is not None, len(one.rows)), default=None)
+    sheet = max(
+        opened.sheets, key=lambda candidate: (marked_header(candidate) is not None, len(candidate.rows)), default=None
+    )
     if sheet is None or not sheet.rows:
         raise no_table("replies", ())
     columns = columns_of(sheet)
     count = len(columns[0].cells)
-    unread = [one.name or "" for one in opened.sheets if one is not sheet and one.rows]
+    unread = [candidate.name or "" for candidate in opened.sheets if candidate is not sheet and candidate.rows]
     file = ReplyFile(other_sheets=[*unread, *opened.hidden])
     times, numbers, mask = [""] * count, [""] * count, cache(_masked)
     for index, column in enumerate(columns):
@@ -67,10 +69,10 @@ def read_replies(content: bytes) -> ReplyFile:
         if not any(cells):
             continue
         if TIME_COLUMN.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
-            times, file.has_timestamps = [_minute(one) for one in cells], any(map(_TIME.search, cells))
+            times, file.has_timestamps = [_minute(cell) for cell in cells], any(map(_TIME.search, cells))
         elif NUMBER_COLUMN.fullmatch(plain):
-            numbers = [plain_heading(one) for one in cells]
-        elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(one) for one in cells]):
+            numbers = [plain_heading(cell) for cell in cells]
+        elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(cell) for cell in cells]):
             file.dropped.append(heading)
         else:
             file.columns.append(Column(mask(heading), masked))
@@ -78,10 +80,10 @@ def read_replies(content: bytes) -> ReplyFile:
         raise no_table("replies", ())
     seen, plain_cell = Counter[str](), cache(_letters_only)
     # A timestamp identifies a row well enough that the form's questions may be reworded between two exports.
-    names = ["" if file.has_timestamps else plain_heading(unnumbered(one.heading)) for one in file.columns]
+    names = ["" if file.has_timestamps else plain_heading(unnumbered(column.heading)) for column in file.columns]
     marks = times if file.has_timestamps else map(" ".join, zip(times, numbers, strict=True))
     for index, mark in enumerate(marks):
-        cells = [plain_cell(one.cells[index]) for one in file.columns]
+        cells = [plain_cell(column.cells[index]) for column in file.columns]
         identity = ascii([mark, *sorted(pair for pair in zip(names, cells, strict=True) if pair[1])])
         digest = hashlib.sha256(identity.encode()).hexdigest()[:24]
         seen[digest] += 1
@@ -91,7 +93,7 @@ def read_replies(content: bytes) -> ReplyFile:
 
 
 def _unzipped(content: bytes) -> bytes:
-    """Google Forms downloads its CSV file inside a ZIP archive."""
+    """Unpack a ZIP archive with a single CSV file, which is how Google Forms exports replies."""
     if content.startswith(b"PK\x03\x04"):
         package = Package(content)
         if len(package.names) == 1 and package.names[0].endswith(".csv"):
@@ -104,7 +106,7 @@ def _masked(cell: str) -> str:
     if "\n" in cell:  # The line breaks stay unless a name or a number runs across one.
         whole, by_line = _masked(tidy(cell)), "\n".join(map(_masked, cell.splitlines()))
         return by_line if tidy(by_line) == whole else whole
-    numbers = [int(one) for one in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
+    numbers = [int(number) for number in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
     return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
 
 
@@ -113,7 +115,10 @@ def _letters_only(cell: str) -> str:
 
 
 def _minute(timestamp: str) -> str:
-    """Return the same text for a moment in any era, date order and clock. Excel drops the seconds from a CSV file."""
+    """Normalise a timestamp to the minute, regardless of its era, date order and 12- or 24-hour format.
+
+    The seconds are ignored because Excel drops them from a CSV file.
+    """
     time = _TIME.search(text := canonical(timestamp))
     date = text[: time.start()] if time else text
     day = read_date(date) or read_date(date, month_first=True)
@@ -126,9 +131,9 @@ def _minute(timestamp: str) -> str:
 
 
 def _is_personal(heading: str, masked: Sequence[str]) -> bool:
-    """Tell whether a column identifies people. A question about phone coverage, for example, does not."""
-    cells, plain = [one.replace("\n", " ") for one in masked if one], plain_heading(heading)
-    if 2 * sum(bool(_PLACEHOLDER.fullmatch(one)) for one in cells) > len(cells):
+    """Return whether a column identifies people. A question about phone coverage, for example, does not."""
+    cells, plain = [cell.replace("\n", " ") for cell in masked if cell], plain_heading(heading)
+    if 2 * sum(bool(_PLACEHOLDER.fullmatch(cell)) for cell in cells) > len(cells):
         return True
     subheading = plain_heading(heading.rpartition("[")[2])
     is_suspect = bool(_PERSONAL.fullmatch(subheading) or (_MAYBE_PERSONAL.search(plain) and not _OPINION.search(plain)))
