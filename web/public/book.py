@@ -11,7 +11,7 @@ from web.core.stored_files import open_stored, send_bytes
 from web.plans.attachments.files import damaged
 from web.public.blueprint import PLAN, blueprint
 from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 
 
 @blueprint.get(f"{PLAN}/book/<int:file_id>")
@@ -19,9 +19,10 @@ from workflows.participation.opinions import public_queries as seen
 def book(unit: str, cycle: str, file_id: int) -> Response:
     """Serve the book under the plan's title, because the office's own file name is not public."""
     with reading() as read:
-        plan = seen.find_plan(read.session, seen.public_unit(read.session, unit), cycle, now=read.now) or abort(404)
-        drafts = (draft for public_round in plan.rounds for draft in seen.draft_books(read.session, public_round))
-        books = (*drafts, *seen.approved_books(read.session, plan))
+        owner = public_queries.public_unit(read.session, unit)
+        plan = public_queries.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
+        drafts = (draft for round_ in plan.rounds for draft in public_queries.draft_books(read.session, round_))
+        books = (*drafts, *public_queries.approved_books(read.session, plan))
         file = next((candidate for candidate in books if candidate.id == file_id), None) or abort(404)
         name = plan.document.title + (KIND_OF_TYPE[file.media_type].ending if file.media_type in KIND_OF_TYPE else "")
     opened = open_stored(file)

@@ -13,7 +13,7 @@ from web.public.blueprint import KEPT_SECONDS, ROUND, blueprint, shared
 from web.public.outline import outline_of
 from web.public.paging import paged
 from web.public.topics import chosen_topic
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally
 from workflows.plans.content.objects.issue_numbers import label_of
 
@@ -23,14 +23,15 @@ from workflows.plans.content.objects.issue_numbers import label_of
 def draft(unit: str, cycle: str, number: int) -> Response:
     """Show a draft's list of topics, one topic, one object or the results of a search."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        content = seen.find_draft(read.session, round_)
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        content = public_queries.find_draft(read.session, round_)
         topic = chosen_topic(read.session, content) if content else None
         if topic is None:
-            books, outline = seen.draft_books(read.session, round_), content and outline_of(read.session, content)
+            books = public_queries.draft_books(read.session, round_)
+            outline = content and outline_of(read.session, content)
             return shared(render_template("public/draft.html", heard=round_, outline=outline, books=books))
         page = paged(topic.entries, lambda entry: len(entry.said))
-        commented_uids = seen.spoken_of(read.session, round_, {entry.uid for entry in page.rows})
+        commented_uids = public_queries.spoken_of(read.session, round_, {entry.uid for entry in page.rows})
         return shared(
             render_template("public/topic.html", heard=round_, topic=topic, page=page, said=commented_uids, kinds=KINDS)
         )
@@ -41,8 +42,8 @@ def draft(unit: str, cycle: str, number: int) -> Response:
 def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
     """Serve an image of the edition under consultation."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        if not seen.shows_image(read.session, round_, sha256):
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        if not public_queries.shows_image(read.session, round_, sha256):
             abort(404)
     return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
 
@@ -52,14 +53,15 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
 def opinions(unit: str, cycle: str, number: int) -> Response:
     """Show the numbers of opinions and the released texts, optionally only those about one object."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        content, about = seen.find_draft(read.session, round_), request.args.get("about")
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        content = public_queries.find_draft(read.session, round_)
+        about = request.args.get("about")
         names = {uid: label_of(content, item) for uid, item in content.items.items()} if content else {}
         if about and about not in names:
             abort(404)
-        lengths = seen.released_lengths(read.session, round_, about=about)
+        lengths = public_queries.released_lengths(read.session, round_, about=about)
         page = paged(list(lengths), lambda opinion_id: lengths[opinion_id])
-        context = {"totals": tally(read.session, round_), "texts": seen.released(read.session, page.rows)}
+        context = {"totals": tally(read.session, round_), "texts": public_queries.released(read.session, page.rows)}
         return shared(
             render_template("public/opinions.html", heard=round_, page=page, names=names, about=about, **context)
         )

@@ -46,7 +46,8 @@ class Tickets:
 
     def new(self, now: dt.datetime, *, is_open: bool, tries: range = _TRIES) -> Ticket:
         """Return a unique ticket. Nothing is stored."""
-        key, counter = self.mark("work"), secrets.choice(tries)
+        key = self.mark("work")
+        counter = secrets.choice(tries)
         work = create_challenge("PBKDF2/SHA-256", _COST, counter=counter, hmac_secret=key, hmac_key_secret=key)
         return Ticket(self._signing.dumps([work.to_dict(), now.isoformat(), is_open]), work.to_dict())
 
@@ -56,7 +57,8 @@ class Tickets:
             challenge, issued_at, was_open = self._signing.loads(token)
         except BadData:
             return Shown(secrets.token_hex(16), Doubt.NO_FORM)
-        key, work = self.mark("work"), Challenge.from_dict(challenge)
+        key = self.mark("work")
+        work = Challenge.from_dict(challenge)
         if now - dt.datetime.fromisoformat(issued_at) > _WORK_LASTS:
             return Shown(work.parameters.nonce, Doubt.NO_WORK, was_open)
         is_done = verify_solution(Payload(work, Solution(0, solution)), key, hmac_key_secret=key).verified

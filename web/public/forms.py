@@ -15,7 +15,8 @@ from web.core.text.typed_text import with_plain_lines
 from workflows.imports.readers.values.areas import Areas, names_within
 from workflows.imports.readers.values.emails import find_addresses
 
-_SHORTEST, _LONGEST = 4, 4_000
+_SHORTEST = 4
+_LONGEST = 4_000
 _LONGEST_LINE: Final = 254
 
 

@@ -28,7 +28,7 @@ from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.thai import shortened
 from workflows.organization.units import members_at
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
 from workflows.participation.opinions.intake.rate_limits import Source
@@ -48,7 +48,7 @@ _LONGEST_NAME: Final = 200
 def say(unit: str, cycle: str, number: int) -> Response:
     """Show the form for an opinion on the draft, on one of its objects or on a paragraph."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         if request.accept_mimetypes.best == "application/json":  # The page's script asks for a new ticket.
             return jsonify(_ticket(round_, read.now)[0].new(read.now, is_open=round_.is_open))
         entry = _asked_entry(read.session, round_)[1]
@@ -65,7 +65,7 @@ def send(unit: str, cycle: str, number: int) -> Response:
     form = Form()
 
     def store(uow: UnitOfWork) -> str | None:
-        return _keep(uow, seen.public_round(uow.session, unit, cycle, number, now=uow.now), form)
+        return _keep(uow, public_queries.public_round(uow.session, unit, cycle, number, now=uow.now), form)
 
     try:
         try:
@@ -77,7 +77,7 @@ def send(unit: str, cycle: str, number: int) -> Response:
     if code:
         return redirect(url_for("public.receipt", code=code), HTTPStatus.SEE_OTHER)
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         page = form_page(read, round_, form, _asked_entry(read.session, round_)[1])
         return personal(page, HTTPStatus.UNPROCESSABLE_ENTITY if form.errors else HTTPStatus.CONFLICT)
 
@@ -90,9 +90,10 @@ def privacy() -> Response:
     return shared(render_template("public/privacy.html", has_mail=has_mail(settings), days=settings.keep_contacts.days))
 
 
-def form_page(read: Reading, round_: seen.PublicRound, form: Form, entry: Entry | None) -> str:
+def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, entry: Entry | None) -> str:
     """Render the form with the submitted values, and with its ticket if that is still valid."""
-    settings, (tickets, ticket_check) = composition().settings, _ticket(round_, read.now)
+    settings = composition().settings
+    tickets, ticket_check = _ticket(round_, read.now)
     is_late = not public_submission.is_in_time(round_, read.now - grace_of(ticket_check))
     return render_template(
         "public/say.html",
@@ -109,7 +110,7 @@ def form_page(read: Reading, round_: seen.PublicRound, form: Form, entry: Entry 
 
 def find_entry(session: Session, round_: Round, about: str | None, passage: int | None) -> tuple[str, Entry | None]:
     """Return the name of an object in the draft, and the entry of its paragraph or else of the object itself."""
-    content = seen.find_draft(session, round_) if about else None
+    content = public_queries.find_draft(session, round_) if about else None
     if content is None or about is None or about not in content.items:
         return "", None
     whole, *passages = outline_of(session, content).entries([content.items[about]])
@@ -122,8 +123,10 @@ def find_entry(session: Session, round_: Round, about: str | None, passage: int 
 
 def _keep(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
     """Store the submitted opinion and return its receipt code, or return None if the form has errors."""
-    settings, (tickets, ticket_check) = composition().settings, _ticket(round_, uow.now)
-    text, email = form.text(), form.email() if has_mail(settings) else ""
+    settings = composition().settings
+    tickets, ticket_check = _ticket(round_, uow.now)
+    text = form.text()
+    email = form.email() if has_mail(settings) else ""
     area = form.area(_provinces(uow, round_)) if request.form.get("area", "").strip() else ""
     if form.errors:
         return None
@@ -170,11 +173,10 @@ def grace_of(shown: Shown) -> dt.timedelta:
 
 def source_of(tickets: Tickets, now: dt.datetime) -> Source:
     """Return the keyed hashes of the sender and their network, with the limits by which floods are detected."""
-    settings, day_and_network = composition().settings, (str(day_of(now)), network_of(request.remote_addr or ""))
-    sender, network = (
-        tickets.mark("sender", *day_and_network, request.user_agent.string),
-        tickets.mark("network", *day_and_network),
-    )
+    settings = composition().settings
+    day_and_network = (str(day_of(now)), network_of(request.remote_addr or ""))
+    sender = tickets.mark("sender", *day_and_network, request.user_agent.string)
+    network = tickets.mark("network", *day_and_network)
     return Source(sender[:12].hex(), network[:12].hex(), settings.opinions_a_day, settings.opinions_alike)
 
 

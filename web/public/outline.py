@@ -184,10 +184,8 @@ class Outline:
             for uid in issue_ids_of(content, project):
                 projects_by_issue[uid].append(project)
         for issue in content.every(Issue):
-            issue_entries, projects = (
-                self.entries(content.within(issue.uid)),
-                self.entries(projects_by_issue[issue.uid]),
-            )
+            issue_entries = self.entries(content.within(issue.uid))
+            projects = self.entries(projects_by_issue[issue.uid])
             hint = _sum_words(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
             yield Topic(issue.uid, issue_entries[0].text, [issue_entries[0], *projects, *issue_entries[1:]], hint)
 
@@ -209,13 +207,17 @@ def _sum_words(projects: Sequence[Entry]) -> str:
 
 
 def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
-    body, name = item.body, label_of(content, item).strip() or _("(without a name)")
+    body = item.body
+    name = label_of(content, item).strip() or _("(without a name)")
     if isinstance(body, Project | Activity):
         yield _work(content, item.uid, body, name)
         return
     yield Entry(item.uid, body.kind, name, brief=_filled(_brief(body)))
-    for view in block_views(body.blocks, content, item.uid) if isinstance(body, Section) else ():
-        block, lines = view.block, " ".join(block_lines(view.block))
+    if not isinstance(body, Section):
+        return
+    for view in block_views(body.blocks, content, item.uid):
+        block = view.block
+        lines = " ".join(block_lines(view.block))
         text = (run_text(block).strip() or lines) if block.kind in TEXT_KINDS else view.title or block_name(block)
         yield Entry(item.uid, body.kind, text, view.position, view=view, full_text=f"{view.title} {lines}".strip())
 
@@ -248,7 +250,16 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
             *details,
         ]
     districts = frozenset(place.area[:DISTRICT] for place in places if place.area and place.area.isdecimal())
-    return Entry(uid, body.kind, name, None, _filled(brief), _filled(details), satang, districts, undivided)
+    return Entry(
+        uid=uid,
+        kind=body.kind,
+        text=name,
+        brief=_filled(brief),
+        details=_filled(details),
+        satang=satang,
+        districts=districts,
+        undivided=undivided,
+    )
 
 
 def _brief(body: Body) -> Iterator[tuple[str, str]]:

@@ -19,13 +19,13 @@ from web.core.composition import Reading, reading
 from web.core.display.provenance import public_provenance
 from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import computing
-from web.public import labels as plain_words
+from web.public import labels
 from web.public.blueprint import blueprint, full_address, shared
 from web.public.gate import masked
 from web.public.outline import outline_of
 from workflows.core.calendar import BANGKOK
 from workflows.core.thai import shortened
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_stages import Station
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.documents.errors import NotPrinted
@@ -64,7 +64,8 @@ def notice(unit: str, sheet: str) -> Response:
     """Serve the poster, summary or preview of the current plan, or of the plan that `?year=` selects."""
     kind = NoticeKind(sheet)
     with reading() as read:
-        content, now = masked(_notice(read, unit, kind)), read.now
+        content = masked(_notice(read, unit, kind))
+        now = read.now
     try:
         rendered = current_app.extensions.setdefault(__name__, _Shelf()).get(content, now)
     except NotPrinted:
@@ -74,13 +75,14 @@ def notice(unit: str, sheet: str) -> Response:
 
 
 def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
-    unit, year = seen.public_unit(read.session, code), request.args.get("year")
-    plan = seen.find_plan(read.session, unit, year, now=read.now)
+    unit = public_queries.public_unit(read.session, code)
+    year = request.args.get("year")
+    plan = public_queries.find_plan(read.session, unit, year, now=read.now)
     is_open = plan and plan.open_round
     call_to_action = (
         _("No account, no name. Every opinion is answered.") if is_open else _("Follow the plan on your telephone.")
     )
-    head = (plan.document.title if plan else unit.name_th, plain_words.headline(plan), call_to_action)
+    head = (plan.document.title if plan else unit.name_th, labels.headline(plan), call_to_action)
     if kind is NoticeKind.PREVIEW:
         return Notice(kind, *head)
     path = url_for("public.year", unit=unit.code, cycle=year) if year else url_for("public.status", unit=unit.code)
@@ -88,24 +90,26 @@ def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
     return Notice(kind, *head, full_address(path), _("Scan with LINE or the camera of your telephone"), tuple(parts))
 
 
-def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]:
-    parts, round_ = [], plan.current_round
+def _parts(read: Reading, plan: public_queries.PublicPlan, *, in_full: bool) -> list[Part]:
+    parts = []
+    round_ = plan.current_round
     if in_full:
         approved = find_sealed(read.session, plan.document, plan.approved)
-        content = approved if plan.approved or round_ is None else seen.find_draft(read.session, round_)
+        content = approved if plan.approved or round_ is None else public_queries.find_draft(read.session, round_)
         topics = [topic for topic in outline_of(read.session, content).topics if topic.hint] if content else []
         rows = [(shortened(masked(topic.name), 120), topic.hint) for topic in topics[:_MOST_TOPICS]]
-        rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
+        if topics[_MOST_TOPICS:]:
+            rows.append((_("Read the other topics on the site"), ""))
         stages = (
-            (f"{progress.stage}. {plain_words.STAGES[progress.stage]}", _day_with_source(plan, progress))
+            (f"{progress.stage}. {labels.STAGES[progress.stage]}", _day_with_source(plan, progress))
             for progress in plan.stations
         )
         parts += [Part(_("What the plan is about"), tuple(rows)), Part(_("How far the plan has come"), tuple(stages))]
-    if round_ and (forum := seen.find_forum(read, round_)) and not forum.is_over:
-        parts.append(Part(_("The forum"), tuple(plain_words.forum_facts(forum)), is_labelled=True))
+    if round_ and (forum := public_queries.find_forum(read, round_)) and not forum.is_over:
+        parts.append(Part(_("The forum"), tuple(labels.forum_facts(forum)), is_labelled=True))
     return [part for part in parts if part.rows]
 
 
-def _day_with_source(plan: seen.PublicPlan, progress: Station) -> str:
-    day = plain_words.day_words(plan, progress)
+def _day_with_source(plan: public_queries.PublicPlan, progress: Station) -> str:
+    day = labels.day_words(plan, progress)
     return f"{day}\n{public_provenance(progress.paper)}" if progress.paper else day

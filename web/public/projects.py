@@ -19,7 +19,7 @@ from web.public.paging import paged
 from web.public.support.queries import supported
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.imports.readers.values.areas import PROVINCE, full_name
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.states import Level
 
@@ -40,15 +40,15 @@ class District(NamedTuple):
 def projects(unit: str, cycle: str) -> Response:
     """List the plan's projects. Before the plan is approved, the page says that there are none yet."""
     with reading() as read:
-        owner = seen.public_unit(read.session, unit)
-        plan = seen.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
-        content = seen.public_content(read.session, plan.document, plan.approved)
+        owner = public_queries.public_unit(read.session, unit)
+        plan = public_queries.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
+        content = public_queries.public_content(read.session, plan.document, plan.approved)
         page = render_template(
             "public/projects.html",
             unit=owner,
             plan=plan,
             document=plan.document,
-            books=seen.approved_books(read.session, plan),
+            books=public_queries.approved_books(read.session, plan),
             money=money_words,
             supported=supported(read.session, owner.code),
             progress=released_progress(read.session, plan.document, content) if content else {},
@@ -58,20 +58,21 @@ def projects(unit: str, cycle: str) -> Response:
 
 
 def _listed(session: Session, content: Content) -> dict[str, object]:
-    outline, code, search_text = (
-        outline_of(session, content),
-        request.args.get("district"),
-        request.args.get("q", "").strip(),
-    )
+    outline = outline_of(session, content)
+    code = request.args.get("district")
+    search_text = request.args.get("q", "").strip()
     districts = _districts(outline.projects, with_province=content.frame.level == Level.CLUSTER)
-    chosen = (next((district for district in districts if district.code == code), None) or abort(404)) if code else None
+    chosen = None
+    if code:
+        chosen = next((district for district in districts if district.code == code), None) or abort(404)
     rows = chosen.projects if chosen else outline.projects
     if search_text:
         matching_uids = {
             uid for entry in outline.found(search_text) for uid in (entry.uid, content.items[entry.uid].parent)
         }
         rows = [project for project in rows if project.uid in matching_uids]
-    page, satang = paged(rows, lambda project: len(project.said)), sum(project.satang for project in rows)
+    page = paged(rows, lambda project: len(project.said))
+    satang = sum(project.satang for project in rows)
     undivided = sum(project.undivided for project in rows)
     return {"districts": districts, "chosen": chosen, "page": page, "satang": satang, "undivided": undivided}
 

@@ -22,8 +22,7 @@ from web.public.worker import sealed_contact
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.imports.readers.values.areas import full_name
-from workflows.participation.opinions import contacts
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import contacts, public_queries
 from workflows.participation.opinions.answers.report import rows_of
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
@@ -83,7 +82,7 @@ def change(code: str, act: str) -> Response:
         with reading() as read:
             round_, opinion = public_submission.get_own(read.session, code)
             entry = find_entry(read.session, round_, opinion.about, opinion.passage)[1]
-            public_round = seen.as_public(read.session, round_, now=read.now)
+            public_round = public_queries.as_public(read.session, round_, now=read.now)
             return personal(form_page(read, public_round, form, entry), HTTPStatus.CONFLICT)
     if not form.errors:
         return redirect(url_for("public.receipt", code=as_printed(code), done=act), HTTPStatus.SEE_OTHER)
@@ -92,7 +91,8 @@ def change(code: str, act: str) -> Response:
 
 
 def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
-    session, settings = uow.session, composition().settings
+    session = uow.session
+    settings = composition().settings
     round_, opinion = public_submission.get_own(session, code, locked=True)
     if act == "withdraw":
         public_submission.withdraw(session, round_, opinion)
@@ -107,13 +107,15 @@ def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
 
 
 def _page(read: Reading, code: str, form: Form) -> str:
-    session, settings = read.session, composition().settings
+    session = read.session
+    settings = composition().settings
     round_, opinion = public_submission.get_own(session, code)
-    consultation, awaits_answer = round_.consultation, contacts.awaits_answer(round_, opinion)
+    consultation = round_.consultation
+    awaits_answer = contacts.awaits_answer(round_, opinion)
     is_answered = consultation.published_at and opinion.disposition
     return render_template(
         "public/receipt.html",
-        heard=seen.as_public(session, round_, now=read.now),
+        heard=public_queries.as_public(session, round_, now=read.now),
         code=as_printed(code),
         opinion=opinion,
         place=full_name(opinion.area) if opinion.area else "",
@@ -123,7 +125,7 @@ def _page(read: Reading, code: str, form: Form) -> str:
         else None,
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
-        skips=[skip for skip in seen.skips_of(session, round_.document) if skip.round == consultation.round],
+        skips=[skip for skip in public_queries.skips_of(session, round_.document) if skip.round == consultation.round],
         expected=_expected_day(read, round_) if awaits_answer else None,
         release_days=settings.release_days,
         may_correct=public_submission.may_correct(round_, opinion, read.now),

@@ -13,7 +13,7 @@ from web.public.blueprint import ROUND, blueprint, shared
 from web.public.gate import masked
 from web.public.paging import paged
 from workflows.budget.monitoring.releases.queries import released_promises
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.answers.lost_effects import losses_in
 from workflows.participation.opinions.answers.report import index_of, released_in, rows_of
@@ -26,8 +26,9 @@ from workflows.plans.models import OpinionGroup
 def report(unit: str, cycle: str, number: int) -> Response:
     """Show all answers, or the answers with one disposition. Before publication, say that they are to come."""
     with reading() as read:
-        session, round_ = read.session, seen.public_round(read.session, unit, cycle, number, now=read.now)
-        skips = [skip for skip in seen.skips_of(session, round_.document) if skip.round == number]
+        session = read.session
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        skips = [skip for skip in public_queries.skips_of(session, round_.document) if skip.round == number]
         if not round_.consultation.published_at:
             return shared(render_template("public/report_coming.html", heard=round_, skips=skips))
         index = index_of(session, round_)
@@ -50,7 +51,7 @@ def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
             abort(404)
         lengths = released_in(read.session, group_id)
         page = paged(list(lengths), lengths.__getitem__)
-        texts = seen.released(read.session, page.rows)
+        texts = public_queries.released(read.session, page.rows)
         context = {"row": rows[0], "page": page, "texts": texts, "promises": released_promises(read.session, group_id)}
         return shared(render_template("public/answer.html", heard=round_, **context))
 
@@ -61,13 +62,14 @@ def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
         round_ = _published(read, unit, cycle, number)
-        forms, waiting_page = masked(forms_of(read, round_)), render_template("public/report_coming.html", heard=round_)
+        forms = masked(forms_of(read, round_))
+        waiting_page = render_template("public/report_coming.html", heard=round_)
     response = file_of(forms, suffix)
     return shared(response) if response else make_response(waiting_page, 202, {"Refresh": "3"})
 
 
-def _published(read: Reading, unit: str, cycle: str, number: int) -> seen.PublicRound:
-    round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
+def _published(read: Reading, unit: str, cycle: str, number: int) -> public_queries.PublicRound:
+    round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
     if not round_.consultation.published_at:
         abort(404)
     return round_

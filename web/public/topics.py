@@ -12,7 +12,8 @@ from workflows.plans.content.objects.tree import Content
 
 def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -> Topic | None:
     """Return a topic, one item or the results of a search. Return None for the table of contents."""
-    outline, arguments = outline_of(session, content), request.args
+    outline = outline_of(session, content)
+    arguments = request.args
     if search_text := arguments.get("q", "").strip():
         title = (
             _("“%(words)s” in the draft", words=search_text)

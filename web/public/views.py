@@ -17,7 +17,7 @@ from web.public.outline import outline_of
 from web.public.support.queries import supported
 from workflows.budget.monitoring.releases.queries import released_years
 from workflows.data.releases.queries import count_releases
-from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally
 from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.public_editions import announced_action_plans
@@ -35,7 +35,8 @@ def index() -> AnyResponse:
     with reading() as read:
         if unit := own_unit():
             return redirect(url_for("public.status", unit=unit))
-        units, until = seen.public_units(read.session), seen.open_until(read.session, now=read.now)
+        units = public_queries.public_units(read.session)
+        until = public_queries.open_until(read.session, now=read.now)
         return shared(render_template("public/index.html", units=units, until=until))
 
 
@@ -65,8 +66,11 @@ def year(unit: str, cycle: str) -> Response:
 def hearing(unit: str, cycle: str, number: int) -> Response:
     """Show the overview of one round, with links to its pages."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        context = {"totals": tally(read.session, round_), "skips": seen.skips_of(read.session, round_.document)}
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        context = {
+            "totals": tally(read.session, round_),
+            "skips": public_queries.skips_of(read.session, round_.document),
+        }
         return shared(render_template("public/hearing.html", heard=round_, **context))
 
 
@@ -75,22 +79,25 @@ def hearing(unit: str, cycle: str, number: int) -> Response:
 def forum(unit: str, cycle: str, number: int) -> Response:
     """Show when and where the forum meets, and how to take part."""
     with reading() as read:
-        round_ = seen.public_round(read.session, unit, cycle, number, now=read.now)
-        meeting = seen.find_forum(read, round_)
+        round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
+        meeting = public_queries.find_forum(read, round_)
         return shared(render_template("public/forum.html", heard=round_, forum=meeting, words=labels))
 
 
 def _standing(code: str, cycle: str | None) -> Response:
     with reading() as read:
-        session, unit = read.session, seen.public_unit(read.session, code)
-        plan = seen.find_plan(session, unit, cycle, now=read.now)
+        session = read.session
+        unit = public_queries.public_unit(read.session, code)
+        plan = public_queries.find_plan(session, unit, cycle, now=read.now)
         round_ = plan.current_round if plan else None
-        draft = seen.find_draft(session, round_) if round_ and round_.is_open else None
-        years = seen.plans_of(session, unit)
+        draft = public_queries.find_draft(session, round_) if round_ and round_.is_open else None
+        years = public_queries.plans_of(session, unit)
         announced = next((key for key, document in years.items() if document.state == DocumentState.ANNOUNCED), None)
         shown_cycle = plan.at["cycle"] if plan else None
         in_force = (
-            seen.find_plan(session, unit, announced, now=read.now) if announced not in {None, shown_cycle} else None
+            public_queries.find_plan(session, unit, announced, now=read.now)
+            if announced not in {None, shown_cycle}
+            else None
         )
         page = render_template(
             "public/status.html",
@@ -101,7 +108,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
             outline=draft and outline_of(read.session, draft),
             totals=round_ and tally(session, round_),
-            forum=round_ and seen.find_forum(read, round_),
+            forum=round_ and public_queries.find_forum(read, round_),
             in_force=in_force,
             approved=approved_plan(session, plan) or approved_plan(session, in_force),
             years={key: document for key, document in years.items() if key not in {shown_cycle, announced}},
@@ -110,7 +117,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             surveys=open_surveys(session, unit.code, read.now),
             has_support=bool(supported(session, unit.code)),
             has_data=count_releases(session, unit.code) > 0,
-            beside=seen.units_beside(session, unit, now=read.now),
+            beside=public_queries.units_beside(session, unit, now=read.now),
             words=labels,
         )
         return shared(page)

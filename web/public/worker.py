@@ -52,7 +52,8 @@ class Teller(Runner):
 
     def __init__(self, engine: ProcessEngine, settings: Settings, pages: Callable[[], Flask]) -> None:
         super().__init__(engine)
-        self._settings, self._pages = settings, pages
+        self._settings = settings
+        self._pages = pages
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
@@ -95,7 +96,8 @@ class Teller(Runner):
             contacts.settle(uow.session, due, again=None if is_final else uow.now + pause, now=uow.now)
 
     def _letter(self, due: contacts.Due) -> EmailMessage:
-        settings, sealer = self._settings, sealer_of(self._settings)
+        settings = self._settings
+        sealer = sealer_of(self._settings)
         decrypted = [
             (sealer.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
         ]

@@ -59,7 +59,8 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
 
 def _save(uow: UnitOfWork, notes: ItemForm, pending_item: Matter | None, answers: dict[str, object] | None) -> bool:
     """Save the notes, run the action of the pressed button, and return whether the item was resolved."""
-    meeting_id, item_id = notes.record.id, notes.item_id
+    meeting_id = notes.record.id
+    item_id = notes.item_id
     save_notes(uow, meeting_id, item_id, notes.notes(), seen=notes.seen)
     if notes.resolves:
         if pending_item is None or answers is None:
@@ -83,7 +84,8 @@ def _page(
     read: Reading, meeting: Meeting, notes: ItemForm, matter: Matter | None, form: forms.ResolutionForm | None
 ) -> str:
     agenda_item = item_of(meeting, notes.item_id)
-    task, presented_editions = matter.task if matter else None, read_shown(agenda_item.shown)
+    task = matter.task if matter else None
+    presented_editions = read_shown(agenda_item.shown)
     recorder = ""
     if task and matter and matter.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}

@@ -26,7 +26,8 @@ def notice(meeting_id: int) -> Response:
     """Print the notice with the agenda."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        order, number = notice_of(read, meeting), meeting.number.replace("/", "-")
+        order = notice_of(read, meeting)
+        number = meeting.number.replace("/", "-")
     if (suffix := requested_format()) not in SUFFIXES:
         abort(404)
     with ONE_AT_A_TIME:

@@ -30,7 +30,9 @@ from workflows.participation.stakeholders.permissions import ParticipationAccess
 
 blueprint = Blueprint("committees", __name__)
 add_tab("committees.index", _l("Meetings"), 20)
-_UNIT, _MEETING, _BOTH = "/participation/<unit>/meetings", "/meetings/<int:meeting_id>", ("GET", "POST")
+_UNIT = "/participation/<unit>/meetings"
+_MEETING = "/meetings/<int:meeting_id>"
+_BOTH = ("GET", "POST")
 blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_BOTH)
 blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_BOTH)
 for _view in (documents.notice, documents.minutes, documents.pack, documents.progress):

@@ -38,13 +38,15 @@ class PackMaker(PackJob):
 
     def __init__(self, engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> None:
         super().__init__(engine)
-        self._settings, self._app = settings, app
+        self._settings = settings
+        self._app = app
 
     @override
     def run(self, payload: PackOrder, progress: Progress, /) -> Save:
         with self._app().test_request_context(), force_locale("th"), self._engine.reading() as read:
             meeting = read.session.get_one(Meeting, payload.meeting_id)
-            mark, sections = meeting.agenda_mark, [*self._sections(read, meeting)]
+            mark = meeting.agenda_mark
+            sections = [*self._sections(read, meeting)]
             notice = notice_of(read, meeting)
         body, omitted = join(notice.print("pdf")[0]["pdf"], sections, progress)
 
@@ -57,11 +59,13 @@ class PackMaker(PackJob):
         return save
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
-        today, pending_items = day_of(read.now), matters_of(read, meeting)
+        today = day_of(read.now)
+        pending_items = matters_of(read, meeting)
         minutes_format = current_format(read.session, meeting)
         style = minutes_format.style or Style()
         for item in meeting.items:
-            pending_item, title = pending_items.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
+            pending_item = pending_items.get(item.id)
+            title = f"ระเบียบวาระที่ {meeting.number_of(item)}"
             blocks = [*introduction(item, minutes_format)] if pending_item else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
             yield Section(
@@ -76,6 +80,7 @@ class PackMaker(PackJob):
         elif pending_item.change:
             report = request_report(read, pending_item.change.id, BudgetAccess(frozenset(), system=True))
         else:
-            store, site = file_store(self._settings), self._settings.site_on_paper
+            store = file_store(self._settings)
+            site = self._settings.site_on_paper
             return [*edition_documents(read.session, item, store, site=site, now=read.now)]
         return [Enclosure(report.title, partial(print_report, replace(report, numbered=False), "pdf"))]

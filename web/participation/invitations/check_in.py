@@ -47,7 +47,8 @@ def arrive(unit: str, round_id: int) -> Response:
 
 
 def _arrive(unit: str, round_id: int, text: str) -> Response:
-    code, invitation_id = scanned_code(text), int_cursor("invitation", request.form)
+    code = scanned_code(text)
+    invitation_id = int_cursor("invitation", request.form)
     if not (code or invitation_id):
         with reading() as read:
             meeting = _open(read, unit, round_id)
@@ -73,7 +74,8 @@ def walk_in(unit: str, round_id: int) -> Response:
         return _arrive(unit, round_id, code)
 
     def save_walk_in(uow: UnitOfWork) -> str:
-        round_, form = open_meeting(uow, unit, round_id).round, request.form
+        round_ = open_meeting(uow, unit, round_id).round
+        form = request.form
         if removed := int_cursor("remove", form):
             check_in.remove_walk_in(uow, round_, removed)
             return str(_("Check-in undone"))
@@ -89,7 +91,8 @@ def walk_in(unit: str, round_id: int) -> Response:
 def tick_list(unit: str, round_id: int) -> str:
     """Show the invitees with the numbers that they have on the printed list."""
     with reading() as read:
-        meeting, invitees = _open(read, unit, round_id), queries.invitees(read.session, round_id)
+        meeting = _open(read, unit, round_id)
+        invitees = queries.invitees(read.session, round_id)
         page = offset_page("page", len(invitees), size=_LIST_PAGE)
         return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
 

@@ -38,7 +38,8 @@ _TO_WRITE_IN = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 @signed_in
 def letters(unit: str, round_id: int) -> Response:
     """Print the letters of all invitees whose link works, or the letter of one `invitation`."""
-    settings, invitation_id = composition().settings, int_cursor("invitation")
+    settings = composition().settings
+    invitation_id = int_cursor("invitation")
     with reading() as read:
         meeting = open_meeting(read, unit, round_id)
         selected = (

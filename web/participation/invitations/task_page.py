@@ -113,7 +113,8 @@ def _checked_in(read: Reading, task: Task, draft: Typed) -> Typed:
     unused_row_ids = (f"n{number}" for number in count() if f"n{number}" not in rows)
     for walk_in in walk_ins(read.session, round_.id):
         if name_key(walk_in.name) not in listed_names:
-            rows.append(row := next(unused_row_ids))
+            row = next(unused_row_ids)
+            rows.append(row)
             inputs |= {_ROWS: rows, _cell(row, "name"): [walk_in.name], _cell(row, "sector"): [walk_in.sector]}
     return inputs
 

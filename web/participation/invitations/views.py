@@ -47,11 +47,13 @@ def index(unit: str) -> Response:
 def show(unit: str, round_id: int) -> str:
     """Show a meeting from its notice to its minutes. Only users who may edit its records see the invitees."""
     with reading() as read:
-        meeting, session = open_meeting(read, unit, round_id, to_write=False), read.session
+        meeting = open_meeting(read, unit, round_id, to_write=False)
+        session = read.session
         matches = queries.invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
         if (reply := request.args.get("reply")) in {*labels.REPLIES, "none"}:
             matches = [match for match in matches if (match.participation.reply or "none") == reply]
-        sectors, page = by_sector(session, meeting.round), offset_page("page", len(matches))
+        sectors = by_sector(session, meeting.round)
+        page = offset_page("page", len(matches))
         return meeting.render(
             "show",
             documents=documents_of(read, meeting.round),
@@ -72,7 +74,8 @@ def add(unit: str, round_id: int) -> Response:
     """Invite somebody who is not on the signed list."""
 
     def add_to_meeting(uow: UnitOfWork) -> str:
-        meeting, form = open_meeting(uow, unit, round_id), request.form
+        meeting = open_meeting(uow, unit, round_id)
+        form = request.form
         added = issuing.add_invitee(uow, meeting.round, form.get("name", ""), form.get("sector", ""))
         return meeting.url("invitee", invitation_id=added)
 

@@ -35,7 +35,8 @@ class InvitationMailer(Runner):
 
     def __init__(self, engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> None:
         super().__init__(engine)
-        self._settings, self._app = settings, app
+        self._settings = settings
+        self._app = app
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
@@ -57,17 +58,23 @@ class InvitationMailer(Runner):
             invitee = lease_email(uow.session, uow.now, lease)
             if invitee is None or invitee.contact is None:
                 return False
-            invitation_id, attempt = invitee.invitation.id, invitee.contact.attempts
+            invitation_id = invitee.invitation.id
+            attempt = invitee.contact.attempts
             message = self._message(uow, invitee, invitee.contact.email.split(", "))
-        reason, final, is_reachable = "", True, True
+        reason = ""
+        final = True
+        is_reachable = True
         try:
             with connected(self._settings.mail_server) as connection:
                 for refusal in connection.hand_in(message).values():
                     log.warning("invitee_address_refused", invitation=invitation_id, reason=refusal.code)
         except MailUnavailable as error:
-            reason, final, is_reachable = error.reason, error.over_letter and attempt >= _MAX_UNCERTAIN, False
+            reason = error.reason
+            final = error.over_letter and attempt >= _MAX_UNCERTAIN
+            is_reachable = False
         except MailRefused as error:
-            reason, final = error.code, error.final
+            reason = error.code
+            final = error.final
         if reason:
             log.warning("invitee_not_emailed", invitation=invitation_id, reason=reason, final=final)
         with self._engine.unit_of_work() as uow:

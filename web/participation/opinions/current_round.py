@@ -78,8 +78,10 @@ def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: b
         NotAuthorized: The user is a partner of the plan.
     """
     round_ = get_round(read.session, f"{plan_key(cycle, unit)}/{number}")
-    document, actor = round_.document, current_user.actor
-    reader, owner = reader_of(actor.capacity, document), ""
+    document = round_.document
+    actor = current_user.actor
+    reader = reader_of(actor.capacity, document)
+    owner = ""
     if reader is Reader.PARTNER and or_owner:
         assigned_positions = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
         owner = read.session.scalar(assigned_positions.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""

@@ -33,8 +33,9 @@ class Review:
         self.lines = lines
         places = {row.line.at for row in lines}
         self._of: defaultdict[Place | None, list[Finding]] = defaultdict(list)
-        for finding in (candidate for candidate in findings if candidate.code is not Code.QUESTION):
-            self._of[finding.at if finding.at in places else None].append(finding)
+        for finding in findings:
+            if finding.code is not Code.QUESTION:
+                self._of[finding.at if finding.at in places else None].append(finding)
         totals = Counter(kind for row in lines for kind in self.kinds(row))
         self.counts = {kind: totals[kind] for kind in COUNTS}
 
@@ -42,13 +43,14 @@ class Review:
         """Return the keys of the `COUNTS` that include a row."""
         if row.fate is not Fate.NEW:
             return ["left" if row.fate in NOT_TAKEN else "known"]
-        is_marked = any(found.code is Code.PERSONAL_DATA for found in self._of[row.line.at])
-        return [
-            "new",
-            *["repeated"] * row.is_repeated,
-            *["marked"] * is_marked,
-            *["unmatched"] * bool(row.line.heard.on_what and not row.about),
-        ]
+        kinds = ["new"]
+        if row.is_repeated:
+            kinds.append("repeated")
+        if any(finding.code is Code.PERSONAL_DATA for finding in self._of[row.line.at]):
+            kinds.append("marked")
+        if row.line.heard.on_what and not row.about:
+            kinds.append("unmatched")
+        return kinds
 
     def remarks(self, row: Proposed) -> list[str]:
         """Return the messages that say why a row is not imported, or what the user should check."""

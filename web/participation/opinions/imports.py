@@ -44,7 +44,8 @@ class OpinionImporter(TableImporter):
 
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
         round_page = open_to_bring(read, cycle, unit, number)
-        self.scope, self.place = str(round_page.round.id), round_page.place
+        self.scope = str(round_page.round.id)
+        self.place = round_page.place
 
     @classmethod
     @override
@@ -68,7 +69,8 @@ class OpinionImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        review, show = self._review(read, stored), request.args.get("show", "")
+        review = self._review(read, stored)
+        show = request.args.get("show", "")
         lines = [row for row in review.lines if show not in COUNTS or show in review.kinds(row)]
         lines.sort(key=lambda row: (row.fate not in NOT_TAKEN, not review.remarks(row)))
         page = offset_page("page", len(lines))

@@ -124,7 +124,8 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
 def slips(cycle: str, unit: str, number: int) -> str:
     """Show receipts to be printed and cut apart."""
     with reading() as read:
-        round_page, secret = open_to_work(read, cycle, unit, number, or_ended=True), composition().settings.secret_key
+        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        secret = composition().settings.secret_key
         receipts = [
             (opinion, code)
             for opinion in _chosen(read, round_page)

@@ -69,19 +69,17 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     try:
         flash(transact(lambda uow: _judge(uow, round_page.within(uow))), "done")
     except NothingChosen:
-        error_message, status = _("Select at least one row."), 422
+        error_message = _("Select at least one row.")
+        status = 422
     except WithholdingRefused:
-        error_message, status = _("To withhold, choose a ground and write a reason of at most 1,000 characters."), 422
+        error_message = _("To withhold, choose a ground and write a reason of at most 1,000 characters.")
+        status = 422
     except OpinionChanged:
-        error_message, status = (
-            _("Some of these opinions have changed in the meantime, so nothing was done. Look again."),
-            409,
-        )
+        error_message = _("Some of these opinions have changed in the meantime, so nothing was done. Look again.")
+        status = 409
     except RoundNotOpen:
-        error_message, status = (
-            _("The answers are closed: nothing can be admitted, and withholding cannot be undone."),
-            409,
-        )
+        error_message = _("The answers are closed: nothing can be admitted, and withholding cannot be undone.")
+        status = 409
     else:
         with reading() as read:
             query = _query()
@@ -117,13 +115,12 @@ def _which(session: Session, round_: Round, query: dict[str, str]) -> list[Colum
     _state, *text_conditions = listing.Sought(q=query.get("q", ""), same=query.get("same", "")).conditions(
         session, round_
     )
-    why = [held_for(query["why"])] if "why" in query else []
-    return [
-        _VIEWS[query["state"]],
-        *text_conditions,
-        *why,
-        *([Opinion.burst == query["burst"]] if "burst" in query else []),
-    ]
+    conditions: list[ColumnElement[bool]] = [_VIEWS[query["state"]], *text_conditions]
+    if "why" in query:
+        conditions.append(held_for(query["why"]))
+    if "burst" in query:
+        conditions.append(Opinion.burst == query["burst"])
+    return conditions
 
 
 def _swept(query: dict[str, str]) -> ColumnElement[bool]:
@@ -132,7 +129,9 @@ def _swept(query: dict[str, str]) -> ColumnElement[bool]:
 
 
 def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
-    session, round_, query = read.session, opened.round, _query()
+    session = read.session
+    round_ = opened.round
+    query = _query()
     conditions = _which(session, round_, query)
     count, newest = listing.count(session, round_, *conditions)
     conditions.append(Opinion.id <= newest)
@@ -161,12 +160,16 @@ def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
 def _judge(uow: UnitOfWork, round_: Round) -> str:
     """Apply the submitted decision to the selected opinions, and return the message for the user."""
     lock(uow.session, round_)
-    query, action, was_shown = _query(), request.form.get("act"), Opinion.id <= sent_number("newest")
+    query = _query()
+    action = request.form.get("act")
+    was_shown = Opinion.id <= sent_number("newest")
     queue = Queue(uow.session, round_, *_which(uow.session, round_, query), was_shown, apart="burst" in query)
-    ticks, select_all_count = {tick.replace("\0", "") for tick in request.form.getlist("line")}, sent_number("all")
+    ticks = {tick.replace("\0", "") for tick in request.form.getlist("line")}
+    select_all_count = sent_number("all")
     if action not in {"in", "release", "withhold"} or len(ticks) > AT_ONCE or not (ticks or select_all_count):
         raise NothingChosen
-    ids_by_tick, select_all_ids = queue.ticked(ticks), queue.ids(_swept(query)) if select_all_count else []
+    ids_by_tick = queue.ticked(ticks)
+    select_all_ids = queue.ids(_swept(query)) if select_all_count else []
     if len(ids_by_tick) != len(ticks) or len(select_all_ids) != select_all_count:
         raise OpinionChanged
     ids = sorted(set(select_all_ids).union(*ids_by_tick.values()))

@@ -60,7 +60,9 @@ def topics_left(count: int) -> str:
 
 def steps_left(read: Reading, opened: Opened, counted: Tally | None) -> list[Step]:
     """Return the remaining steps in order. An assigned office has no `counts`, and only answers topics."""
-    session, round_, steps = read.session, opened.round, []
+    session = read.session
+    round_ = opened.round
+    steps = []
     if not round_.is_final:
         if counted and (count := counted.held):
             summary = ngettext("%(n)s held opinion to review", "%(n)s held opinions to review", count, n=f"{count:,}")

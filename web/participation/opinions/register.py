@@ -37,14 +37,13 @@ _LONGEST_SEARCH: Final = 100
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
-        round_page, criteria = open_round(read, cycle, unit, number), asked_for()
+        round_page = open_round(read, cycle, unit, number)
+        criteria = asked_for()
         if criteria.state != OpinionState.IN and not round_page.reads_held:
             raise NotAuthorized
-        session, round_, conditions = (
-            read.session,
-            round_page.round,
-            criteria.conditions(read.session, round_page.round),
-        )
+        session = read.session
+        round_ = round_page.round
+        conditions = criteria.conditions(read.session, round_page.round)
         count, newest = listing.count(session, round_, *conditions)
         page = offset_page("page", count)
         return round_page.render(
@@ -64,11 +63,13 @@ def register(cycle: str, unit: str, number: int) -> str:
 def put(cycle: str, unit: str, number: int) -> Response:
     """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
-        round_page, criteria = open_to_work(read, cycle, unit, number), asked_for()
+        round_page = open_to_work(read, cycle, unit, number)
+        criteria = asked_for()
         return_url = round_page.url("register", page=request.args.get("page"), **_query(criteria))
 
     def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
-        begin_work(uow, round_ := round_page.within(uow))
+        round_ = round_page.within(uow)
+        begin_work(uow, round_)
         conditions = _as_shown(uow, round_, criteria)
         is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != sent_number("into"))
         already_answered = listing.count(uow.session, round_, is_answered_elsewhere, *conditions)[0]
@@ -131,10 +132,8 @@ def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnEl
         GroupChanged: A colleague has moved some of the opinions.
     """
     if request.form.get("all"):
-        conditions, expected_count = (
-            [*criteria.conditions(uow.session, round_), Opinion.id <= sent_number("newest")],
-            sent_number("all"),
-        )
+        conditions = [*criteria.conditions(uow.session, round_), Opinion.id <= sent_number("newest")]
+        expected_count = sent_number("all")
     else:
         ticks = {
             tuple(as_id(part_text) or 0 for part_text in tick.partition(":")[::2])
@@ -142,7 +141,8 @@ def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnEl
         }
         if not 0 < len(ticks) <= PAGE_SIZE:
             raise NothingChosen
-        conditions, expected_count = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)], len(ticks)
+        conditions = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)]
+        expected_count = len(ticks)
     if listing.count(uow.session, round_, *conditions)[0] != expected_count:
         raise GroupChanged
     return conditions

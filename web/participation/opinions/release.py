@@ -44,9 +44,11 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     with reading() as read:
         round_page = open_to_work(read, cycle, unit, number, or_ended=True)
         return_url = round_page.url("release", view=_view(), q=asked_for().q or None, page=request.args.get("page"))
-    decisions, problems = [], {}
+    decisions = []
+    problems = {}
     for opinion_id in filter(None, map(listing.as_id, request.form.getlist("opinion")[:AT_ONCE])):
-        choice, text = sent_text(f"do-{opinion_id}"), sent_text(f"text-{opinion_id}")
+        choice = sent_text(f"do-{opinion_id}")
+        text = sent_text(f"text-{opinion_id}")
         if choice == "hide" or (choice == "show" and text):
             decisions.append(Release(opinion_id, sent_text(f"seen-{opinion_id}"), text if choice == "show" else ""))
         elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{opinion_id}")):
@@ -59,7 +61,8 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     )
     if result.shown or result.hidden or not (problems or result.refused):
         flash(message, "done")
-    if problems := problems | result.refused:
+    problems |= result.refused
+    if problems:
         with reading() as read:
             return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), problems), 422
     with reading() as read:
@@ -72,7 +75,9 @@ def _view() -> str:
 
 
 def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
-    session, round_, criteria = read.session, opened.round, listing.Sought(q=asked_for().q)
+    session = read.session
+    round_ = opened.round
+    criteria = listing.Sought(q=asked_for().q)
     conditions = [*criteria.conditions(session, round_), _VIEWS[_view()]]
     if wrong:
         conditions = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(wrong)).correlate(None))]

@@ -59,7 +59,8 @@ def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
         round_page = open_round(read, cycle, unit, number)
-        forms, waiting_page = forms_of(read, round_page.round), round_page.render("report_coming.html")
+        forms = forms_of(read, round_page.round)
+        waiting_page = round_page.render("report_coming.html")
     return file_of(forms, suffix) or make_response(waiting_page, 202, {"Refresh": "3"})
 
 

@@ -76,7 +76,8 @@ class _Shelf:
     def __init__(self) -> None:
         self._kept: Cache[bytes, Future[bytes]] = Cache(_MOST_KEPT)
         self._latest: Future[bytes] | None = None
-        self._thread, self._turn = ThreadPoolExecutor(1, "report"), threading.Lock()
+        self._thread = ThreadPoolExecutor(1, "report")
+        self._turn = threading.Lock()
 
     def get(self, forms: Forms, suffix: str) -> bytes | None:
         """Return a file, or None if it is not ready or the thread is busy with another file."""

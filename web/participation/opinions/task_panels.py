@@ -138,7 +138,9 @@ def register_of(plan_key: str, number: int) -> Opened | None:
 @blueprint.app_template_global()
 def lost_effects(task: Task, chosen: Lacking | None) -> tuple[list[LostTopics], list[Opened]]:
     """Return the lost effects in an open task's editions and, for approvers, the rounds that cannot be checked."""
-    lost_topics, unchecked, submits = [], [], chosen and chosen.field
+    lost_topics = []
+    unchecked = []
+    submits = chosen and chosen.field
     with reading_at_hand() as read:
         for round_, edition in _rounds_to_check(read, task, chosen):
             statuses = statuses_in(read.session, round_, edition=edition)
@@ -185,18 +187,15 @@ def _lost_topics(read: Reading, round_page: Opened, losses: Sequence[Loss]) -> L
 
 
 def _rounds_to_check(read: Reading, task: Task, submission: Lacking | None) -> Iterator[tuple[Round, int | None]]:
-    session, key = read.session, task.business_key
+    session = read.session
+    key = task.business_key
     if task.ended_at is not None or not key:
         return
     if submission and submission.field:
         for round_ in rounds_with_effects(session, [key]):
             if newest := last_edition(session, round_.document):
-                yield (
-                    round_,
-                    min(submission.edition or newest.number, newest.number)
-                    if may_draft(current_user, round_.document)
-                    else None,
-                )
+                requested_edition = min(submission.edition or newest.number, newest.number)
+                yield round_, requested_edition if may_draft(current_user, round_.document) else None
     elif task.element_id in GATED:
         yield from ((round_, None) for round_ in rounds_with_effects(session, [key]))
     elif editions := editions_before(session, task):

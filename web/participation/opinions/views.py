@@ -25,7 +25,8 @@ from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGro
 @signed_in
 def index() -> str:
     """List the rounds that the user may open, with those in progress first."""
-    actor, visibility = current_user.actor, sight()
+    actor = current_user.actor
+    visibility = sight()
     is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
     is_own_plan = (
         visibility.of_units()
@@ -56,8 +57,10 @@ def desk(cycle: str, unit: str, number: int) -> str:
     """Show what is left to do in a round, above its topics."""
     with reading() as read:
         round_page = open_round(read, cycle, unit, number, or_owner=True)
-        session, round_ = read.session, round_page.round
-        counts, task = None if round_page.owner else tally(session, round_), task_of(read, round_page)
+        session = read.session
+        round_ = round_page.round
+        counts = None if round_page.owner else tally(session, round_)
+        task = task_of(read, round_page)
         steps = steps_left(read, round_page, counts)
         next_step = min(steps, key=lambda step: step.is_delegated, default=None)
         page = offset_page("page", listing.count_topics(session, round_, *round_page.own_groups))

@@ -50,7 +50,8 @@ def index(unit: str) -> str:
     """List a unit's agreements, with the totals of the signed ones."""
     frame = unit_frame(unit)
     with reading() as read:
-        session, today = read.session, day_of(read.now)
+        session = read.session
+        today = day_of(read.now)
         query = select(Partnership).filter_by(unit=unit).options(selectinload(Partnership.all_commitments))
         rows, page = _page(read, Partnership, query)
         return render_template(
@@ -70,11 +71,13 @@ def index(unit: str) -> str:
 @signed_in
 def commitments(unit: str) -> str:
     """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
-    frame, year = unit_frame(unit), int_cursor("year")
+    frame = unit_frame(unit)
+    year = int_cursor("year")
     if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
         abort(404)
     with reading() as read:
-        condition, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)
+        condition = queries.signed(unit, request.args.getlist("about")[:1] or None)
+        today = day_of(read.now)
         if year:
             condition &= queries.in_year(unit, year)
         if request.args.get("late"):
@@ -90,7 +93,8 @@ def commitments(unit: str) -> str:
 def new(unit: str) -> ResponseReturnValue:
     """Record a signed agreement or, with `propose`, propose a new one."""
     _require_planner(unit)
-    offer_id, is_signed = request.values.get("offer", type=int), not request.values.get("propose")
+    offer_id = request.values.get("offer", type=int)
+    is_signed = not request.values.get("propose")
     with reading() as read:
         offer = (
             offers.readable_offer(read.session, unit, offer_id, current_access(PlanningOfficeAccess))
@@ -118,7 +122,8 @@ def new(unit: str) -> ResponseReturnValue:
 def show(partnership_id: int) -> str:
     """Show an agreement with its commitments, deliveries and history."""
     with reading() as read:
-        session, access = read.session, current_access(PlanningOfficeAccess)
+        session = read.session
+        access = current_access(PlanningOfficeAccess)
         partnership = queries.readable_partnership(session, partnership_id, access)
         events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
@@ -224,9 +229,9 @@ def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
     """Send the signed agreement or a proof."""
     with reading() as read:
         queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
-        file = read.session.scalar(select(ProofFile).filter_by(id=proof_id, partnership_id=partnership_id)) or abort(
-            404
-        )
+        file = read.session.scalar(select(ProofFile).filter_by(id=proof_id, partnership_id=partnership_id))
+        if file is None:
+            abort(404)
     opened = open_stored(file)
     return send_bytes(file, *opened, name=file.name, shown=False) if opened else not_as_hashed(file.sha256)
 

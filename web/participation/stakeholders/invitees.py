@@ -51,7 +51,8 @@ def invitees(unit: str, consultation_id: int) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         consultation, task = _find(read, unit, consultation_id)
-        names, previous = Names(read.session, unit, read.now), previous_consultation(read.session, consultation)
+        names = Names(read.session, unit, read.now)
+        previous = previous_consultation(read.session, consultation)
         issued = {invitation.name: invitation.sector for invitation in invitations_of(read.session, consultation)}
         invited = _invited(read, task) if task else issued
         planning = task if task and frame.may_write and _plans(read, task) else None
@@ -77,8 +78,11 @@ def choose(unit: str, consultation_id: int) -> Response:
         task = _find(uow, unit, consultation_id)[1]
         if task is None or task.element_id == INVITING:
             raise InviteesFixed
-        task, names = claim_for_work(uow, task.id), Names(uow.session, unit, uow.now)
-        ticked, added, cleared = set(request.form.getlist("office")), request.form.get("all"), request.form.get("none")
+        task = claim_for_work(uow, task.id)
+        names = Names(uow.session, unit, uow.now)
+        ticked = set(request.form.getlist("office"))
+        added = request.form.get("all")
+        cleared = request.form.get("none")
         chosen = (
             entry
             for entry in names.entries
@@ -94,7 +98,8 @@ def choose(unit: str, consultation_id: int) -> Response:
 
 
 def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
-    form, draft = read_form(uow, task), find_draft(uow.session, task.id)
+    form = read_form(uow, task)
+    draft = find_draft(uow.session, task.id)
     if form is None:
         raise InviteesFixed
     panels = composition().panels
@@ -125,7 +130,9 @@ def _find(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation,
     consultation = read.session.get(Consultation, consultation_id) if consultation_id < 2**63 else None
     if consultation is None or read.session.get_one(Document, consultation.document_id).unit != unit:
         abort(404)
-    for step in (MEETING[1], INVITING) if consultation.process_instance_id else ():
+    if not consultation.process_instance_id:
+        return consultation, None
+    for step in (MEETING[1], INVITING):
         for task in read.tasks.find(TaskFilter(instance_id=str(consultation.process_instance_id), element_id=step)):
             return consultation, read.tasks.get(task.id)
     return consultation, None
@@ -171,7 +178,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     if consultation_and_unit is None or not current_access(ParticipationAccess).may_read(consultation_and_unit[1]):
         return None
     consultation, unit = consultation_and_unit
-    names, previous = Names(read.session, unit, read.now), previous_consultation(read.session, consultation)
+    names = Names(read.session, unit, read.now)
+    previous = previous_consultation(read.session, consultation)
     context = {
         "coverage": coverage_of(read.session, names, _invited(read, task), previous),
         "url": url_for("stakeholders.invitees", unit=unit, consultation_id=consultation.id),

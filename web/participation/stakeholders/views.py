@@ -53,7 +53,8 @@ def register(unit: str) -> str:
     """List the register, filtered by name, sector, kind and district."""
     frame = unit_frame(unit)
     with reading() as read:
-        entries, provinces = _entries(read, unit), provinces_of(read.session, unit, read.now)
+        entries = _entries(read, unit)
+        provinces = provinces_of(read.session, unit, read.now)
     matches = _filtered(entries)
     return render_template(
         "stakeholders/register.html",

@@ -68,7 +68,8 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
     def remove(uow: UnitOfWork) -> None:
         commands.remove_question(uow, survey_id, key, revision=form.revision)
 
-    if form.submit_unchanged(remove) if form.remove else form.submit(save):
+    saved = form.submit_unchanged(remove) if form.remove else form.submit(save)
+    if saved:
         return _saved(survey_id)
     return form.render("surveys/question.html", frame=frame, survey=survey)
 

@@ -40,7 +40,8 @@ def last_day_words(survey: Survey) -> str:
 def poster(survey_id: int) -> Response:
     """Send a poster with the QR code of the public form."""
     with reading() as read, force_locale("th"):
-        survey, day = open_survey(read, survey_id)[0], day_of(read.now)
+        survey = open_survey(read, survey_id)[0]
+        day = day_of(read.now)
         url = printed_url(url_for("public.survey", survey_id=survey.id))
         scan = _("Scan with LINE or the camera of your telephone")
         notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, last_day_words(survey), url, scan)
@@ -82,7 +83,8 @@ def export(survey_id: int) -> Response:
         "%",
         _("Average rating"),
     ]
-    sheets, texts = [], list[list[Value]]()
+    sheets = []
+    texts = list[list[Value]]()
     with reading() as read:
         survey = open_survey(read, survey_id)[0]
         for invited, name in AUDIENCES.items():

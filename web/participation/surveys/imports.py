@@ -58,9 +58,9 @@ class ReplyImporter(Importer):
     @override
     def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
         survey_id = int_cursor("survey", request.form)
-        survey = (
-            (read.session.scalar(surveys_of(self.scope).filter_by(id=survey_id)) or abort(404)) if survey_id else None
-        )
+        survey = None
+        if survey_id:
+            survey = read.session.scalar(surveys_of(self.scope).filter_by(id=survey_id)) or abort(404)
         return read_file(read.session, file, self.scope, survey)
 
     @override

@@ -37,10 +37,8 @@ def invitees(survey_id: int) -> str:
         survey, frame = open_survey(read, survey_id, write=True)
         states = read.session.execute(select(Invitee.unit, Invitee.has_replied).filter_by(survey_id=survey.id))
         replied = {row.unit: row.has_replied for row in states}
-        register, page = (
-            stakeholders(read.session, survey.unit, read.now),
-            offset_page("page", len(replied), size=_PAGE_SIZE),
-        )
+        register = stakeholders(read.session, survey.unit, read.now)
+        page = offset_page("page", len(replied), size=_PAGE_SIZE)
         return render_template(
             "surveys/invitees.html",
             frame=frame,

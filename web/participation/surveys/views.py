@@ -85,11 +85,14 @@ def review(survey_id: int) -> Response:
 @signed_in
 def result(survey_id: int, key: int) -> str:
     """Show one question's results by district and sector, and its written answers."""
-    invited, option = request.args.get("invited") == "1", int_cursor("option")
+    invited = request.args.get("invited") == "1"
+    option = int_cursor("option")
     with reading() as read:
         survey, frame = open_survey(read, survey_id)
-        question, results = queries.get_question(survey, key), Results(read.session, survey, invited=invited)
-        tally, texts = results.total(question), queries.written_answers(survey, key, invited=invited)
+        question = queries.get_question(survey, key)
+        results = Results(read.session, survey, invited=invited)
+        tally = results.total(question)
+        texts = queries.written_answers(survey, key, invited=invited)
         if tally and (option not in tally.counts or not question.options):
             option = tally.ranked[0] if question.options and tally.average is None else None
         page = offset_page("page", read.session.scalar(select(func.count()).select_from(texts.subquery())) or 0)

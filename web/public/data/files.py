@@ -52,7 +52,8 @@ def _send(
     """Write the whole file before sending it, so that a slow client holds no database connection."""
     with reading() as read, ExitStack() as on_failure:
         release = find_release(read.session, measure_id) or abort(404)
-        etag, name = f"{release.id}-{release.sha256}", f"data-{measure_id}.{ending}"
+        etag = f"{release.id}-{release.sha256}"
+        name = f"data-{measure_id}.{ending}"
         if is_resource_modified(request.environ, etag, last_modified=release.recorded_at):
             file = on_failure.enter_context(SpooledTemporaryFile(_IN_MEMORY))
             size = sum(map(file.write, write(read.session, release)))
@@ -97,7 +98,8 @@ def _cells(value: PublicValue) -> tuple[Value, ...]:
 
 
 def _csv(session: Session, release: Release) -> Iterator[bytes]:
-    description, names = _description(release), dimension_names(session, release)
+    description = _description(release)
+    names = dimension_names(session, release)
     fixed = ("measure", "unit", *_COLUMNS, "is_total", "invented")
     headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else masked(name) for name in names))
     rows = (

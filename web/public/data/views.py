@@ -44,7 +44,8 @@ def requested_unit(session: Session) -> Unit | None:
 def datasets() -> Response:
     """List the released measures."""
     with reading() as read:
-        unit, search_text = requested_unit(read.session), _sought()
+        unit = requested_unit(read.session)
+        search_text = _sought()
         code = unit.code if unit else ""
         page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MOST_ROWS)
         releases = queries.list_releases(read.session, code, search_text, offset=page.offset, limit=page.size)
@@ -58,7 +59,8 @@ def datasets() -> Response:
 def dataset(measure_id: int) -> Response:
     """Show the history of one series, and all series in its latest period."""
     with reading() as read:
-        session, search_text = read.session, _sought()
+        session = read.session
+        search_text = _sought()
         release = queries.find_release(session, measure_id) or abort(404)
         public_on_purpose(release.description.terms.contact_email, "dataset_contact")
         if (series_id := int_cursor("series")) is None:

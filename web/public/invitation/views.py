@@ -42,7 +42,8 @@ def invitation(code: str) -> Response:
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 def answer_invitation(code: str) -> Response:
     """Store a reply or a comment. A comment is sent only by its own button, and otherwise stays in its field."""
-    form, submitted = Form(), request.form
+    form = Form()
+    submitted = request.form
     text = form.text() if "comment" in submitted else ""
     values = replies.ReplyValues(submitted.get("reply", ""), submitted.get("representative", ""))
     shown = None

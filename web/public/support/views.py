@@ -86,7 +86,8 @@ def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
 def _page(unit: str, uid: str, form: Form) -> str:
     reference = request.args.get("sent", "")
     with reading() as read:
-        (owner, name), (tickets, ticket_check) = _project(read.session, unit, uid), _ticket(read.now)
+        owner, name = _project(read.session, unit, uid)
+        tickets, ticket_check = _ticket(read.now)
         return render_template(
             "public/support/project.html",
             unit=owner,

@@ -102,7 +102,8 @@ def _published(read: Reading, survey_id: int) -> Survey:
 
 def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, confirmation_url: str) -> Response:
     uow.session.refresh(survey, with_for_update=True)
-    (reply, errors), (tickets, ticket_check) = read_reply(survey), _ticket(uow, survey)
+    reply, errors = read_reply(survey)
+    tickets, ticket_check = _ticket(uow, survey)
     if errors:
         return _page(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
@@ -132,7 +133,8 @@ def _page(
     errors: Mapping[str, str],
     status: HTTPStatus = HTTPStatus.OK,
 ) -> Response:
-    (tickets, ticket_check), is_open = _ticket(read, survey), survey.is_open(read.now)
+    tickets, ticket_check = _ticket(read, survey)
+    is_open = survey.is_open(read.now)
     entry = by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
     page = render_template(
         "public/survey.html",
@@ -160,13 +162,22 @@ def public_options(options: tuple[str, ...]) -> tuple[str, ...]:
 
 def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
     """Return the request's reply, still without a key, and its errors by field."""
-    form, questions, answers, errors = request.form, survey.questions, {}, {}
+    form = request.form
+    questions = survey.questions
+    answers = {}
+    errors = {}
     for question in questions:
-        name, is_text = f"q{question.key}", question.kind is QuestionKind.TEXT
+        name = f"q{question.key}"
+        is_text = question.kind is QuestionKind.TEXT
         text = tidy(form.get(f"{name}-text", ""))
         numbers = {label: number for number, label in enumerate(("", *question.options), OTHER)}
         numbers |= {label: number for number, label in enumerate(public_options(question.options), OTHER + 1)}
-        chosen = set() if is_text else {*form.getlist(name), *([""] if text else [])}
+        # The empty label means "other", which is also chosen by typing a text for it.
+        chosen: set[str] = set()
+        if not is_text:
+            chosen.update(form.getlist(name))
+            if text:
+                chosen.add("")
         if len(text) > MAX_ANSWER:
             errors[name] = told_too_long(len(text), MAX_ANSWER)
         elif not chosen <= numbers.keys() or ("" in chosen and not question.has_other):
@@ -178,7 +189,8 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
     errors |= _outdated_answers(questions)
     if not answers and not errors:
         errors[f"q{questions[0].key}"] = _("Answer at least one question.")
-    district, sector = form.get("district", ""), form.get("sector", "")
+    district = form.get("district", "")
+    sector = form.get("sector", "")
     return NewReply(
         "", answers, district if district in districts_of(survey.unit) else "", sector if sector in SECTORS else ""
     ), errors

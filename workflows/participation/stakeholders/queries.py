@@ -88,18 +88,13 @@ def by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:
 
 def describe(office: Unit, profile: Profile | None) -> Stakeholder:
     """Combine an office with its profile. Without a profile, the name supplies the kind and the district."""
-    name, province = office.name_th, office.parent or ""
+    name = office.name_th
+    province = office.parent or ""
     if profile:
         details = (profile.kind, profile.district, profile.contact, profile.phone, profile.email, profile.added_for)
     else:
-        details = (
-            "" if office.sector in PUBLIC_SECTORS else kind_in(name),
-            district_in(name, province),
-            "",
-            "",
-            "",
-            "",
-        )
+        kind = "" if office.sector in PUBLIC_SECTORS else kind_in(name)
+        details = (kind, district_in(name, province), "", "", "", "")
     return Stakeholder(office.code, province, name, office.sector, *details)
 
 

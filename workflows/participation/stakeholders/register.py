@@ -63,7 +63,8 @@ class Register:
         self._undone: dict[str, Unit] = {}
         query = select(Unit, Profile, is_undone_office()).outerjoin(Profile).where(Unit.parent == province)
         for office, profile, is_undone in session.execute(query.order_by(Unit.closed_at.is_not(None), Unit.code)):
-            self.offices[office.code], self._profiles[office.code] = office, profile
+            self.offices[office.code] = office
+            self._profiles[office.code] = profile
             if is_undone:
                 self._undone[office.name_th] = office
             elif not office.merged_into:
@@ -94,7 +95,9 @@ class Register:
         kind = unit_kind(name, sector, self.province)
         office = self._undone.pop(name, None)
         if office and office.kind == kind:
-            office.closed_at, office.sector, office.owes_data = None, sector, False
+            office.closed_at = None
+            office.sector = sector
+            office.owes_data = False
         else:
             code, english = office_code(self.offices, self.province, kind, name)
             office = self.offices[code] = add_unit(

@@ -72,7 +72,8 @@ class UndoStakeholderImport(UndoImport):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        register, written = locked_register(uow, stored.scope), record_of(stored, ListRecord).entries
+        register = locked_register(uow, stored.scope)
+        written = record_of(stored, ListRecord).entries
         for code, key in record_of(stored, ListRecord).aliases:
             register.set_alias(uow.session, code, key, is_confirmed=False)
         for entry in written:
@@ -90,7 +91,8 @@ class UndoStakeholderImport(UndoImport):
 
 def _used(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> Iterator[str]:
     """Yield the offices that have staff, were invited since the import, or appear in another feature's records."""
-    session, positions = uow.session, select(Position.unit).where(Position.unit.in_(codes))
+    session = uow.session
+    positions = select(Position.unit).where(Position.unit.in_(codes))
     yield from session.scalars(positions.join(Holding).where(~is_undone_term()))
     yield from session.scalars(positions.join(ActingOrder))
     invited = (

@@ -46,7 +46,8 @@ def add_need(
     Without `option`, the result is a rating's average or the written answers.
     """
     survey = lock_survey(uow, survey_id)
-    question, results = get_question(survey, key), Results(uow.session, survey, invited=invited)
+    question = get_question(survey, key)
+    results = Results(uow.session, survey, invited=invited)
     tally = results.breakdown(question).districts.get(district) if district else results.total(question)
     if tally is None or (option is not None and option not in tally.counts):
         raise SurveyNotFound
@@ -110,7 +111,9 @@ def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, objec
 
     `respondents` is the number of open replies or, if there are none, the number of invited replies.
     """
-    sections, lines, replies = answered_results(session, surveys), [], Counter[bool]()
+    sections = answered_results(session, surveys)
+    lines = []
+    replies = Counter[bool]()
     for heading, results in sections:
         replies[results.invited] += results.replies
         tallies = [tally for question in results.questions if question.options and (tally := results.total(question))]

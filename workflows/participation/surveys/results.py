@@ -68,7 +68,9 @@ class Results:
         rows = session.execute(
             query.where(counted(survey, invited=invited)).group_by(Reply.district, Reply.sector)
         ).all()
-        self.invited, self.questions, self._smallest = invited, survey.questions, survey.smallest_group
+        self.invited = invited
+        self.questions = survey.questions
+        self._smallest = survey.smallest_group
         self.replies: int = sum(row[2] for row in rows)
         self._cells = {(district, sector): Counter(choices.split()) for district, sector, _size, choices in rows}
 
@@ -83,8 +85,9 @@ class Results:
         tables = []
         for axis, visible_codes in enumerate(visible_groups(sizes, self._smallest)):
             groups = defaultdict(list)
-            for cell in sizes if visible_codes else ():
-                groups[cell[axis] if cell[axis] in visible_codes else ""].append(self._cells[cell])
+            if visible_codes:
+                for cell in sizes:
+                    groups[cell[axis] if cell[axis] in visible_codes else ""].append(self._cells[cell])
             tables.append(
                 {code: _tally(question, groups[code]) for code in (*sorted(visible_codes), "") if code in groups}
             )
@@ -99,7 +102,8 @@ def _tally(question: Question, cells: Collection[Counter[str]]) -> Tally:
 
 def visible_groups(sizes: Sizes, smallest: int) -> tuple[list[str], list[str]]:
     """Return the districts and the sectors that get their own row. All others share one row in each table."""
-    districts, sectors = _large_groups(sizes, 0, smallest), _large_groups(sizes, 1, smallest)
+    districts = _large_groups(sizes, 0, smallest)
+    sectors = _large_groups(sizes, 1, smallest)
     while sectors and _tables_reveal(sizes, districts, sectors, smallest):
         sectors.pop()
     return districts, sectors

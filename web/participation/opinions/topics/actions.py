@@ -57,10 +57,8 @@ def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
 @signed_in
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove the opinions with a particular text from a topic."""
-    round_page, conditions = (
-        _opened(cycle, unit, number),
-        (Opinion.group_id == group_id, Opinion.digest == sent_text("same")),
-    )
+    round_page = _opened(cycle, unit, number)
+    conditions = (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
     tell_joined(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
     return with_what_is_typed(round_page, group_id)
 
@@ -72,7 +70,8 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _opened(cycle, unit, number)
 
     def merge_groups(uow: UnitOfWork) -> tuple[int, int, str, bool]:
-        target = chosen_group(uow, round_ := round_page.within(uow))
+        round_ = round_page.within(uow)
+        target = chosen_group(uow, round_)
         moved = group_commands.dissolve(uow, round_, group_id, into=target.id, revision=sent_number("revision"))
         return moved, target.id, target.topic, target.disposition is not None
 
@@ -85,7 +84,8 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
 @signed_in
 def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove a topic; its opinions stay."""
-    round_page, revision = _opened(cycle, unit, number), sent_number("revision")
+    round_page = _opened(cycle, unit, number)
+    revision = sent_number("revision")
     moved = transact(
         lambda uow: group_commands.dissolve(uow, round_page.within(uow), group_id, into=None, revision=revision)
     )
@@ -128,7 +128,8 @@ def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Record the reply of the office to which a topic was forwarded."""
     round_page = _opened(cycle, unit, number, or_ended=True)
-    text, revision = whole(sent_text("reply"), LONGEST), sent_number("revision")
+    text = whole(sent_text("reply"), LONGEST)
+    revision = sent_number("revision")
     transact(lambda uow: group_commands.record_reply(uow, round_page.within(uow), group_id, text, revision=revision))
     flash(_("The office's reply is saved."), "done")
     return _to(round_page, group_id)

@@ -60,7 +60,8 @@ def group(cycle: str, unit: str, number: int, group_id: int) -> str:
 def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Answer all opinions of a topic, and redirect to the next unanswered topic."""
     with reading() as read:
-        round_page, form = open_round(read, cycle, unit, number, or_owner=True), AnswerForm.sent()
+        round_page = open_round(read, cycle, unit, number, or_owner=True)
+        form = AnswerForm.sent()
         _group(read, round_page, group_id)
         if not round_page.may_answer:
             raise AnswersFinal if round_page.is_drafter or round_page.owner else NotAuthorized
@@ -105,7 +106,8 @@ def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
 def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
     """Answer one opinion as a topic of its own, and redirect to the next opinion without a topic."""
     with reading() as read:
-        round_page, form = open_to_work(read, cycle, unit, number), AnswerForm.sent(is_new_topic=True)
+        round_page = open_to_work(read, cycle, unit, number)
+        form = AnswerForm.sent(is_new_topic=True)
         _opinion(read, round_page, opinion_id)
 
     def save_answer(uow: UnitOfWork, said: groups.Answer) -> int:
@@ -136,16 +138,17 @@ def group_page(
     read: Reading, opened: Opened, group_id: int, sent: AnswerForm | None = None, giving: AssignmentForm | None = None
 ) -> str:
     """Render the page of a topic. With a `submitted_form`, also show what has changed since it was loaded."""
-    session, round_, opinion_group = read.session, opened.round, _group(read, opened, group_id)
+    session = read.session
+    round_ = opened.round
+    opinion_group = _group(read, opened, group_id)
     counts = listing.count_members(session, group_id)
     is_outdated = sent is not None and (sent.revision or sent_number("revision")) != opinion_group.revision
     newest_seen_id = sent_number("newest") if is_outdated else 0
     page = offset_page("page", counts.wordings, size=_LINES)
     unanswered_count = listing.count_topics(session, round_, WAITS, *opened.own_groups) if opened.may_answer else 0
     actions = () if opened.owner else listing.acts(session, round_, OpinionAct.group_id == group_id, limit=_ACTS)
-    mask_names = (
-        veil_of(session, round_.document.id).over if opened.owner else str
-    )  # an office's own link stays in its form
+    # Only the partner mask applies, so that a link that the office typed stays in its form.
+    mask_names = veil_of(session, round_.document.id).over if opened.owner else str
     stored = {
         "disposition": opinion_group.disposition or "",
         "reason": mask_names(opinion_group.reason),

@@ -48,12 +48,12 @@ def effects(cycle: str, unit: str, number: int) -> str:
     """List the accepted topics, first those without an effect or without a reason for a lost one."""
     with reading() as read:
         round_page = open_to_work(read, cycle, unit, number, or_ended=True)
-        session, round_ = read.session, round_page.round
+        session = read.session
+        round_ = round_page.round
         edition = _edition_to_explain(read, round_)
         incomplete_ids = set(_unexplained(read, round_, edition) if edition else without_effect(session, round_))
-        ids = sorted(
-            (one[0] for one in index_of(session, round_) if one[1] in TAKEN), key=lambda one: one not in incomplete_ids
-        )
+        ids = [group_id for group_id, disposition, _length in index_of(session, round_) if disposition in TAKEN]
+        ids.sort(key=lambda group_id: group_id not in incomplete_ids)
         page = offset_page("page", len(ids))
         rows = rows_of(session, round_, OpinionGroup.id.in_(page.slice(ids)), edition=edition)
         unsent = (
@@ -74,7 +74,8 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     """
     with reading() as read:
         round_page = open_to_work(read, cycle, unit, number, or_ended=True)
-        group, diff = get_group(read.session, round_page.round, group_id), Drafts(read.session, round_page.round)
+        group = get_group(read.session, round_page.round, group_id)
+        diff = Drafts(read.session, round_page.round)
         if edition := _edition_to_explain(read, round_page.round):
             is_this_group = OpinionGroup.id == group.id
             losses = [
@@ -93,7 +94,8 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
                 revision=revision_of(losses),
             )
         recorded_effects = effects_of(read.session, round_page.round, OpinionGroup.id == group.id)
-        search_terms, content = sought_words(request.args.get("q", "")), diff.new
+        search_terms = sought_words(request.args.get("q", ""))
+        content = diff.new
 
         def matches_search(name: str) -> bool:
             return all(word in fold(name) for word in search_terms)
@@ -130,7 +132,9 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
     transact(lambda uow: name_effect(uow, round_page.within(uow), _sent(group_id)))
     flash(_("The effect is saved."), "done")
     with reading() as read:
-        session, round_, task = read.session, round_page.round, task_of(read, round_page)
+        session = read.session
+        round_ = round_page.round
+        task = task_of(read, round_page)
         is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISHING
         is_unsent = is_publishing and group_id in without_effect(session, round_, sent_last(session, round_.document))
         if is_unsent or round_.is_final:  # the queue covers neither case, so the list says what is left
@@ -143,7 +147,8 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
 def _explain(round_page: Opened, group_id: int) -> Response:
     with reading() as read:
         edition = _edition_to_explain(read, round_page.round) or 0
-    reason, revision = sent_text("reason"), sent_text("revision")
+    reason = sent_text("reason")
+    revision = sent_text("revision")
     transact(
         lambda uow: explain_losses(uow, round_page.within(uow), group_id, reason, edition=edition, revision=revision)
     )
@@ -160,7 +165,8 @@ def _edition_to_explain(read: Reading, round_: Round) -> int | None:
 
     The default is the current edition if the plan is final or that edition lacks a reason, or else the newest.
     """
-    session, document = read.session, round_.document
+    session = read.session
+    document = round_.document
     if not round_.consultation.published_at or (newest := last_edition(session, document)) is None:
         return None
     if (requested := as_id(request.values.get("edition", ""))) and requested <= newest.number:

@@ -64,10 +64,8 @@ def sort_page(cycle: str, unit: str, number: int) -> Response:
 @signed_in
 def undo_sorting(cycle: str, unit: str, number: int) -> Response:
     """Undo the most recent sorting."""
-    round_page, action_ids = (
-        _opened(cycle, unit, number),
-        [listing.as_id(action_id) or 0 for action_id in sent_text("acts").split(".")],
-    )
+    round_page = _opened(cycle, unit, number)
+    action_ids = [listing.as_id(action_id) or 0 for action_id in sent_text("acts").split(".")]
     tell_joined(transact(lambda uow: topic_assignment.undo(uow, round_page.within(uow), action_ids[:_LINES])), None)
     return redirect(round_page.url("near_copies" if sent_text("back") == "near_copies" else "sort"), 303)
 
@@ -94,7 +92,8 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _opened(cycle, unit, number)
 
     def join_duplicates(uow: UnitOfWork) -> tuple[str, int | None]:
-        begin_work(uow, round_ := round_page.within(uow))
+        round_ = round_page.within(uow)
+        begin_work(uow, round_)
         group = get_group(uow.session, round_, group_id)
         was_current = group.revision == sent_number("revision")
         return _join(uow, round_, group_id)[0], group.revision if was_current else None
@@ -155,7 +154,8 @@ def _proposals(read: Reading, round_page: Opened, texts: Sequence[tuple[str, int
 
 
 def _sort_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
-    session, round_ = read.session, round_page.round
+    session = read.session
+    round_ = round_page.round
     unsorted_count, newest = listing.count(session, round_, UNSORTED)
     page = offset_page("page", topic_assignment.count_wordings(session, round_), size=_LINES)
     texts = topic_assignment.unsorted(session, round_, Opinion.id <= newest, skip=page.offset, limit=_LINES)
@@ -170,7 +170,9 @@ def _sort_page(read: Reading, round_page: Opened, error_message: str = "") -> st
 
 
 def _copies_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
-    session, round_, label = read.session, round_page.round, request.args.get("of", "").replace("\0", "")
+    session = read.session
+    round_ = round_page.round
+    label = request.args.get("of", "").replace("\0", "")
     page = offset_page("page", near_duplicates.count_sets(session, round_), size=_SETS)
     expanded = (
         near_duplicates.sets(session, round_, Opinion.alike == label, limit=1, lines=_OF_ONE_SET) if label else []
@@ -235,7 +237,8 @@ def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
     digests = [digest for digest in _digests(_LINES) if _topic_name(digest) or sent_number(f"into-{digest}")]
     if not digests:
         raise NothingChosen
-    was_shown, digests_by_group = Opinion.id <= sent_number("newest"), defaultdict(list)
+    was_shown = Opinion.id <= sent_number("newest")
+    digests_by_group = defaultdict(list)
     still_unsorted = topic_assignment.unsorted(
         uow.session, round_, was_shown, Opinion.digest.in_(digests), limit=_LINES
     )
@@ -255,7 +258,8 @@ def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
 
 def _join(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[str, list[int]]:
     begin_work(uow, round_)
-    label, digests = sent_text("set"), _digests(_OF_ONE_SET)
+    label = sent_text("set")
+    digests = _digests(_OF_ONE_SET)
     was_shown = (Opinion.alike == label) & (Opinion.id <= sent_number("set-newest"))
     selection = was_shown & Opinion.digest.in_(digests)
     if sent_text("rest"):

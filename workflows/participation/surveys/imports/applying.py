@@ -95,8 +95,10 @@ def apply_replies(
     """Import the new replies. `with_known` also adds rows that only look like earlier ones."""
     if survey_id := options_of(stored)["survey"]:
         lock_survey(uow, survey_id, revision)
-    preview, draft = Preview(uow.session, stored), draft_of(stored)
-    questions, replies = preview.converted.questions, preview.new
+    preview = Preview(uow.session, stored)
+    draft = draft_of(stored)
+    questions = preview.converted.questions
+    replies = preview.new
     if with_known and preview.file.has_timestamps:
         replies += preview.edited
     elif with_known:
@@ -112,7 +114,8 @@ def apply_replies(
     record = ReplyRecord(survey.id, preview.survey is None, len(replies))
     pairs = zip(preview.file.columns, preview.uses, strict=True)
     targets = {column.heading: use.target for column, use in pairs if use.target in ("", DISTRICT, SECTOR)}
-    stored.undo, stored.options = dump(record), dump({"targets": targets})
+    stored.undo = dump(record)
+    stored.options = dump({"targets": targets})
     outcome = {"survey": survey.id, "added": len(replies), "invited": draft["invited"]}
     outcome["other_sheets"] = preview.file.other_sheets
     keys = (f"{survey.id}/{reply.key}" for reply in (replies if with_known else preview.converted.replies))

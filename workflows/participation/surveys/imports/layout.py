@@ -54,14 +54,17 @@ def marked_header(sheet: Sheet) -> int | None:
 
 def columns_of(sheet: Sheet) -> list[Column]:
     """Return the replies without titles, repeated headings and totals."""
-    width, text = max(len(row.values) for row in sheet.rows), cache(_text)
+    width = max(len(row.values) for row in sheet.rows)
+    text = cache(_text)
     rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
     start, end = _header(sheet, rows)
     names = _names(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
-    merged, repeats = filled_down(sheet), cache(lambda cell: is_ditto(cell, words=False))
+    merged = filled_down(sheet)
+    repeats = cache(lambda cell: is_ditto(cell, words=False))
     replies: list[list[str]] = []
-    districts, district = [], ""
+    districts = []
+    district = ""
     for source, row in zip(sheet.rows[end:], rows[end:], strict=True):
         if is_numbered and _DISTRICT_ROW.fullmatch(row[0]) and not any(row[1:]):
             district = row[0]
@@ -77,7 +80,8 @@ def columns_of(sheet: Sheet) -> list[Column]:
     if is_numbered and _ends_with_sums(replies):
         del replies[-1], districts[-1]
     columns = [Column("อำเภอ", districts)] if district else []
-    has_answers = [any(row[is_numbered:]) for row in replies]
+    first_answer = 1 if is_numbered else 0
+    has_answers = [any(row[first_answer:]) for row in replies]
     for heading, indexes in groupby(range(width), lambda index: names[index][0]):
         parts = [Column(names[index][1], [row[index] for row in replies]) for index in indexes]
         columns += _below(heading, parts, has_answers)
@@ -87,18 +91,27 @@ def columns_of(sheet: Sheet) -> list[Column]:
 def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]:
     """Turn ticks and blanks into answers. Counting only the ticks would always give 100%."""
     yes, no = TICK_OPTIONS
-    return [yes if cell else no if answered else "" for cell, answered in zip(cells, has_answers, strict=True)]
+    answers: list[str] = []
+    for cell, answered in zip(cells, has_answers, strict=True):
+        if cell:
+            answers.append(yes)
+        else:
+            answers.append(no if answered else "")
+    return answers
 
 
 def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
     """Return the range of the one or two heading rows."""
-    marked, filled = marked_header(sheet), [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
+    marked = marked_header(sheet)
+    filled = [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
     start = (
         next((index for index, count in enumerate(filled) if 2 * count > max(filled)), 0) if marked is None else marked
     )
     if start + 1 == len(rows):
         return start, start + 1
-    upper, lower, number = rows[start], rows[start + 1], sheet.rows[start].number
+    upper = rows[start]
+    lower = rows[start + 1]
+    number = sheet.rows[start].number
     has_spans = any(span.first_row == number and span.last_column > span.first_column for span in sheet.merged)
     fills_gaps = any(below and not above for above, below in zip(upper, lower, strict=True))
     starts_later = bool(upper[0]) and not lower[0] and any(row[0] for row in rows[start + 2 : start + 3])
@@ -107,7 +120,8 @@ def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
 
 def _names(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
     """Return each column's heading and subheading. A heading extends over the subheadings to its right."""
-    names, heading = [], ""
+    names = []
+    heading = ""
     for index, (above, below) in enumerate(zip(upper, lower, strict=True)):
         heading = above or (heading if below else "")
         names.append((heading, below) if heading else (below or letters(index), ""))

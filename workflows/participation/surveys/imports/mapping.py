@@ -76,9 +76,10 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     levels = {_plain(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
     if set("345") <= levels - _MISSING_CODES <= set("12345"):
         levels -= _MISSING_CODES
-    for scale in _SCALES if levels - {"0", "1"} and not asks_for_number(heading) else ():
-        if levels <= set(map(_plain, scale)):
-            return QuestionKind.RATING, scale
+    if levels - {"0", "1"} and not asks_for_number(heading):
+        for scale in _SCALES:
+            if levels <= set(map(_plain, scale)):
+                return QuestionKind.RATING, scale
     counts = _count_options(answers)
     options = tuple(
         option
@@ -121,14 +122,19 @@ class AnswerReader:
             return Answer((OTHER,), _OTHER.sub("", cell))
         if self._uses_codes and (codes := _CODES.match(cell)):
             cell = ";".join([*re.findall(r"\d+", codes[0]), cell[codes.end() :]])
-        parts, chosen, rest, start = _SEPARATOR.split(cell), set(), [], 0
+        parts = _SEPARATOR.split(cell)
+        chosen = set()
+        rest = []
+        start = 0
         longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
         while start < len(parts):  # The odd parts are separators. The longest matching option wins.
             ends = range(min(len(parts), start + longest), start, -2)
             end = next((stop for stop in ends if self._find("".join(parts[start:stop]))), start + 1)
             if text := "".join(parts[start:end]).strip():
-                chosen.add(number := self._find(text))
-                rest += [text] if number == OTHER else []
+                number = self._find(text)
+                chosen.add(number)
+                if number == OTHER:
+                    rest.append(text)
             start = end + 1
         return Answer(tuple(sorted(chosen)), _OTHER.sub("", ", ".join(rest))) if chosen else None
 
@@ -148,9 +154,11 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
     split = {cell: [part.strip() for part in re.split(separator, cell) if part.strip()] for cell in answers}
     joined = _inseparable(list(split.values()))
     unwrapped = {_plain(part) for parts in split.values() for part in parts}
-    counts, spellings = Counter[str](), dict[str, str]()
+    counts = Counter[str]()
+    spellings = dict[str, str]()
     for cell, parts in split.items():
-        options, lines = parts[:1], (re.split(separator, line) for line in cell.splitlines())
+        options = parts[:1]
+        lines = (re.split(separator, line) for line in cell.splitlines())
         breaks = {(above[-1].strip(), below[0].strip()) for above, below in pairwise(lines)}
         for pair in pairwise(parts):
             if is_break := pair in breaks:
@@ -202,7 +210,8 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> l
     has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
     has_answers = _has_answers(file)
     for column in file.columns:
-        used_targets, name = {use.target for use in uses}, _name(column.heading)
+        used_targets = {use.target for use in uses}
+        name = _name(column.heading)
         matching = [
             question
             for question in questions
@@ -229,9 +238,11 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> l
             grid = [
                 other for other in file.columns if other is column or (stem and other.heading.startswith(f"{stem}["))
             ]
-            heading, cells = unnumbered(column.heading), [cell for other in grid for cell in other.cells]
+            heading = unnumbered(column.heading)
+            cells = [cell for other in grid for cell in other.cells]
             if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
-                kind, options = QuestionKind.SINGLE, TICK_OPTIONS
+                kind = QuestionKind.SINGLE
+                options = TICK_OPTIONS
             else:
                 kind, options = infer_question(heading, cells)
             uses.append(ColumnUse(kind.value, options))
@@ -259,7 +270,8 @@ def convert(
             groups[use.target] = codes = _codes(column, use.target, unit, by_number=bool(questions))
             unmatched.update(cell for cell, code in zip(column.cells, codes, strict=True) if cell and not code)
         elif question := _merge_question(result.questions, column, use, first_key):
-            reader, cells = AnswerReader(question), _for_question(question, column, has_answers).cells
+            reader = AnswerReader(question)
+            cells = _for_question(question, column, has_answers).cells
             by_cell = {cell: reader.read(cell) for cell in set(cells)}
             for row, cell in zip(answers, cells, strict=True):
                 if answer := by_cell[cell]:
@@ -289,9 +301,11 @@ def _for_question(question: Question, column: Column, has_answers: Sequence[bool
 def _merge_question(questions: list[Question], column: Column, use: ColumnUse, first_key: int) -> Question | None:
     """Add or extend the column's question in the list, and return it. A new key is at least `first_key`."""
     if use.target in _KINDS:
-        kind, key = QuestionKind(use.target), max([first_key, *(question.key + 1 for question in questions)])
+        kind = QuestionKind(use.target)
+        key = max([first_key, *(question.key + 1 for question in questions)])
         text = shortened(unnumbered(column.heading), MAX_LABEL - 10)
-        text += f" ({key})" if any(question.text == text for question in questions) else ""
+        if any(question.text == text for question in questions):
+            text += f" ({key})"
         questions.append(
             Question(key, text, kind, FIVE_LEVELS if kind is QuestionKind.RATING and not use.options else ())
         )

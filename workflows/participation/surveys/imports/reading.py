@@ -63,13 +63,18 @@ def read_replies(content: bytes) -> ReplyFile:
     count = len(columns[0].cells)
     unread = [candidate.name or "" for candidate in opened.sheets if candidate is not sheet and candidate.rows]
     file = ReplyFile(other_sheets=[*unread, *opened.hidden])
-    times, numbers, mask = [""] * count, [""] * count, cache(_masked)
+    times = [""] * count
+    numbers = [""] * count
+    mask = cache(_masked)
     for index, column in enumerate(columns):
-        heading, cells, plain = column.heading, column.cells, plain_heading(unnumbered(column.heading))
+        heading = column.heading
+        cells = column.cells
+        plain = plain_heading(unnumbered(column.heading))
         if not any(cells):
             continue
         if TIME_COLUMN.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
-            times, file.has_timestamps = [_minute(cell) for cell in cells], any(map(_TIME.search, cells))
+            times = [_minute(cell) for cell in cells]
+            file.has_timestamps = any(map(_TIME.search, cells))
         elif NUMBER_COLUMN.fullmatch(plain):
             numbers = [plain_heading(cell) for cell in cells]
         elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(cell) for cell in cells]):
@@ -78,7 +83,8 @@ def read_replies(content: bytes) -> ReplyFile:
             file.columns.append(Column(mask(heading), masked))
     if not file.columns:
         raise no_table("replies", ())
-    seen, plain_cell = Counter[str](), cache(_letters_only)
+    seen = Counter[str]()
+    plain_cell = cache(_letters_only)
     # A timestamp identifies a row well enough that the form's questions may be reworded between two exports.
     names = ["" if file.has_timestamps else plain_heading(unnumbered(column.heading)) for column in file.columns]
     marks = times if file.has_timestamps else map(" ".join, zip(times, numbers, strict=True))
@@ -104,7 +110,8 @@ def _unzipped(content: bytes) -> bytes:
 def _masked(cell: str) -> str:
     """Mask a cell, unless it lists option numbers in rising order. Many of those look like an ID number."""
     if "\n" in cell:  # The line breaks stay unless a name or a number runs across one.
-        whole, by_line = _masked(tidy(cell)), "\n".join(map(_masked, cell.splitlines()))
+        whole = _masked(tidy(cell))
+        by_line = "\n".join(map(_masked, cell.splitlines()))
         return by_line if tidy(by_line) == whole else whole
     numbers = [int(number) for number in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
     return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
@@ -126,13 +133,15 @@ def _minute(timestamp: str) -> str:
         return timestamp
     hour, minute = (int(time[1]), time[2]) if time else (0, "00")
     if time and time[3]:
-        hour = hour % 12 + 12 * (time[3][0] in "Ppห")
+        is_afternoon = time[3][0] in "Ppห"
+        hour = hour % 12 + (12 if is_afternoon else 0)
     return f"{day.year} {sorted((day.month, day.day))} {hour}:{minute}"
 
 
 def _is_personal(heading: str, masked: Sequence[str]) -> bool:
     """Return whether a column identifies people. A question about phone coverage, for example, does not."""
-    cells, plain = [cell.replace("\n", " ") for cell in masked if cell], plain_heading(heading)
+    cells = [cell.replace("\n", " ") for cell in masked if cell]
+    plain = plain_heading(heading)
     if 2 * sum(bool(_PLACEHOLDER.fullmatch(cell)) for cell in cells) > len(cells):
         return True
     subheading = plain_heading(heading.rpartition("[")[2])
