@@ -1,4 +1,4 @@
-"""Units: the country as shipped, agencies and partners of a province, who belongs to which cluster when."""
+"""Creates and reads units, caches their names, and records which province belongs to which cluster when."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from workflows.organization.errors import PeriodRefused, UnknownUnit
 from workflows.organization.models import ClusterMembership, Position, Unit, covers
 from workflows.organization.roles import ROLES, UnitKind, group
 
-# In force since the announcement; nothing earlier is known to this product.
+# The shipped grouping is in force since this announcement. Earlier groupings are not recorded.
 GROUPED_AT: Final = dt.datetime(2017, 11, 16, tzinfo=dt.timezone(dt.timedelta(hours=7)))
 GROUPED_BY: Final = "ประกาศ ก.น.จ. (ฉบับที่ 3) ลงวันที่ 16 พฤศจิกายน 2560"
 _NAMED: Final = "workflows.organization.unit_names"
@@ -27,12 +27,15 @@ _WRITTEN: Final = "workflows.organization.units_written"
 _U: Final = Unit.__table__.c
 _NATION: Final = Unit.__table__.alias("nation").c
 RENAMED: Final = select(_NATION.renamed).where(_NATION.code == geography.NATION).scalar_subquery().label("renamed")
-"""How often offices got other names; a column for statements that are run anyway, to be told to `hear_of_names`."""
+"""The number of office renamings, which is the version of the name cache.
+
+Add this column to a statement that runs anyway, and pass its value to `hear_of_names`.
+"""
 _NAMES: Final = PreparedOfSome(lambda codes: select(_U.code, _U.name_th, _U.name_en, RENAMED).where(_U.code.in_(codes)))
 
 
 class UnitNames(NamedTuple):
-    """A unit as it is written alone."""
+    """The full Thai and English names of a unit."""
 
     name_th: str
     name_en: str
@@ -40,7 +43,7 @@ class UnitNames(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class _Known:
-    """The names that this process has read of a database, all between the same two corrections."""
+    """The unit names that this process has read from a database at one value of the rename counter."""
 
     renamed: int
     names: dict[str, UnitNames] = field(default_factory=dict)
@@ -50,9 +53,9 @@ _known: Final[WeakKeyDictionary[Engine, _Known]] = WeakKeyDictionary()
 
 
 def seed_units(session: Session) -> None:
-    """Write the nation, regions, clusters and provinces with their positions; what is there already stays as it is."""
-    known = set(session.scalars(select(Unit.code)))
-    units = [unit for unit in _country() if unit.code not in known]
+    """Create the nation, regions, clusters and provinces with their positions. Existing rows are not changed."""
+    existing_codes = set(session.scalars(select(Unit.code)))
+    units = [unit for unit in _country() if unit.code not in existing_codes]
     session.add_all(units)
     session.flush()
     forget_names(session)
@@ -60,12 +63,15 @@ def seed_units(session: Session) -> None:
     grouped = set(session.scalars(select(ClusterMembership.province)))
     session.add_all(
         ClusterMembership(
-            province=province.code, cluster=province.cluster, leads=province.leads, valid_from=GROUPED_AT,
+            province=province.code,
+            cluster=province.cluster,
+            leads=province.leads,
+            valid_from=GROUPED_AT,
             source=GROUPED_BY,
         )
         for province in geography.provinces().values()
         if province.code not in grouped
-    )  # fmt: skip
+    )
     session.flush()
 
 
@@ -80,9 +86,9 @@ def add_unit(
     sector: str = "",
     owes_data: bool = False,
 ) -> Unit:
-    """Write a unit in a province, with the positions of its kind; one that is there already is returned.
+    """Create a unit in a province, with the positions of its kind. If the unit exists, return it.
 
-    Whoever has no code for it adds it by `offices.add_office`.
+    Use `offices.add_office` to have the code generated.
 
     Raises:
         UnknownUnit: There is no such province, or the code does not begin with its code (`TH-52-PAO`).
@@ -90,83 +96,83 @@ def add_unit(
     get_unit(session, parent)
     if not code.startswith(f"{parent}-") or geography.province_of(code) != parent:
         raise UnknownUnit(f"Expected a code that begins with that of a province, but got {code!r} in {parent!r}.")
-    found = session.get(Unit, code)
-    if found is None:
-        found = Unit(
+    unit = session.get(Unit, code)
+    if unit is None:
+        unit = Unit(
             code=code, kind=kind, name_th=name_th, name_en=name_en, parent=parent, sector=sector, owes_data=owes_data
         )
-        session.add(found)
+        session.add(unit)
         session.flush()
-        session.add_all(_positions(found))
+        session.add_all(_positions(unit))
         session.flush()
         forget_names(session)
-    return found
+    return unit
 
 
 def get_unit(session: Session, code: str) -> Unit:
     """Return a unit.
 
     Raises:
-        UnknownUnit: There is none.
+        UnknownUnit: There is no unit with this code.
     """
-    found = session.get(Unit, code)
-    if found is None:
+    unit = session.get(Unit, code)
+    if unit is None:
         raise UnknownUnit(f"Expected the code of a unit, but got {code!r}.", unit=code)
-    return found
+    return unit
 
 
 def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNames]:
-    """Return how units are written; unknown ones are missing.
+    """Return the names of units by code. Unknown codes are omitted.
 
-    Every page asks, and a unit keeps its name: a process asks the database for each only once, until `hear_of_names` is
-    told that some were corrected.
+    Every page needs these names and they rarely change. A process therefore reads each only once, until `hear_of_names`
+    learns of a renaming.
     """
-    known: dict[str, UnitNames | None] = session.info.setdefault(_NAMED, {})
-    missing = set(codes) - known.keys()
+    session_names: dict[str, UnitNames | None] = session.info.setdefault(_NAMED, {})
+    missing = set(codes) - session_names.keys()
     if missing:
         shared = shared_names(session)
-        known.update({code: shared.get(code) for code in missing})
-        if unread := {code for code in missing if known[code] is None}:
+        session_names.update({code: shared.get(code) for code in missing})
+        if unread := {code for code in missing if session_names[code] is None}:
             session.flush()
             for row in _NAMES.rows(session.connection(), unread):
-                known[row["code"]] = UnitNames(row["name_th"], row["name_en"])
+                session_names[row["code"]] = UnitNames(row["name_th"], row["name_en"])
                 hear_of_names(session, row["renamed"] or 0)
-            shared_names(session).update({code: names for code in unread if (names := known[code]) is not None})
-    return {code: names for code in codes if (names := known[code]) is not None}
+            shared_names(session).update({code: names for code in unread if (names := session_names[code]) is not None})
+    return {code: names for code in codes if (names := session_names[code]) is not None}
 
 
-def hear_of_names(session: Session, renamed: int) -> None:
-    """Take note of how often offices got other names, as a session sees it: earlier ones count no more."""
+def hear_of_names(session: Session, rename_count: int) -> None:
+    """Discard the cached names if a session has seen a newer value of the rename counter."""
     if session.info.get(_WRITTEN):
-        return  # what it has written counts for others once it is committed
+        return  # The session's own writes must not be shared before they are committed.
     engine = session.connection().engine
-    known = _known.get(engine)
-    if known is None or known.renamed < renamed:
-        known = _known[engine] = _Known(renamed)
-    # A session that looks at the database as it was before keeps to itself what it reads.
-    session.info[_SHARED] = known.names if known.renamed == renamed else {}
+    name_cache = _known.get(engine)
+    if name_cache is None or name_cache.renamed < rename_count:
+        name_cache = _known[engine] = _Known(rename_count)
+    # A session that sees an older state of the database does not share the names that it reads.
+    session.info[_SHARED] = name_cache.names if name_cache.renamed == rename_count else {}
 
 
 def shared_names(session: Session) -> dict[str, UnitNames]:
-    """Return the names that this process knows of a database; a session that has written units may take them back."""
+    """Return this process's cache of unit names. A session that wrote units may roll back, so it gets an empty one."""
     if session.info.get(_WRITTEN):
         return {}
-    heard: dict[str, UnitNames] | None = session.info.get(_SHARED)
-    if heard is not None:
-        return heard
-    known = _known.get(session.connection().engine)
-    return known.names if known is not None else {}
+    synced_names: dict[str, UnitNames] | None = session.info.get(_SHARED)
+    if synced_names is not None:
+        return synced_names
+    name_cache = _known.get(session.connection().engine)
+    return name_cache.names if name_cache is not None else {}
 
 
 def renew_names(session: Session) -> None:
-    """Let every process read the names of units anew, because some were corrected."""
+    """Make every process reload the names of units, because some were corrected."""
     nation = update(Unit).where(Unit.code == geography.NATION).values(renamed=Unit.renamed + 1)
     session.execute(nation, execution_options={"synchronize_session": False})
     forget_names(session)
 
 
 def forget_names(session: Session) -> None:
-    """Read the names of units anew in this session, which has written some."""
+    """Make a session that has written units reload their names."""
     session.info.pop(_NAMED, None)
     session.info[_WRITTEN] = True
 
@@ -177,7 +183,7 @@ def units_of_kind(session: Session, kind: UnitKind) -> Sequence[Unit]:
 
 
 def owing_data(session: Session, provinces: Collection[str]) -> Mapping[str, int]:
-    """Count the open offices that a plan asks for data, by province; a province without any is missing."""
+    """Count the open offices that a plan asks for data, by province. Provinces without any are omitted."""
     owing = select(Unit.parent, func.count()).where(
         Unit.parent.in_(provinces), Unit.owes_data, Unit.closed_at.is_(None)
     )
@@ -185,13 +191,13 @@ def owing_data(session: Session, provinces: Collection[str]) -> Mapping[str, int
 
 
 def units_below(session: Session, parents: Collection[str], *, closed: bool = False) -> Sequence[Unit]:
-    """Return the agencies, districts, local governments and partners of provinces, by code; `closed` ones, too."""
-    below = select(Unit).where(Unit.parent.in_(set(parents))).order_by(Unit.code)
-    return session.scalars(below if closed else below.where(Unit.closed_at.is_(None))).all()
+    """Return the offices and partners in these provinces, ordered by code. `closed` includes closed ones."""
+    query = select(Unit).where(Unit.parent.in_(set(parents))).order_by(Unit.code)
+    return session.scalars(query if closed else query.where(Unit.closed_at.is_(None))).all()
 
 
 def cluster_at(session: Session, province: str, at: dt.datetime) -> str | None:
-    """Return the cluster that a province belonged to at a moment, None where it was in none."""
+    """Return the cluster that a province belonged to at a moment, or None."""
     return session.scalar(
         select(ClusterMembership.cluster).where(ClusterMembership.province == province, covers(ClusterMembership, at))
     )
@@ -211,7 +217,7 @@ def members_at(session: Session, cluster: str, at: dt.datetime) -> list[str]:
 def move_province(
     session: Session, province: str, cluster: str, *, at: dt.datetime, source: str, leads: bool = False
 ) -> ClusterMembership:
-    """Let a province belong to another cluster from a moment on; the earlier membership is kept with its end.
+    """Move a province to another cluster from a moment on. The earlier membership is ended and kept.
 
     Raises:
         UnknownUnit: There is no such province or cluster.
@@ -249,19 +255,25 @@ def _country() -> list[Unit]:
     nation = geography.NATION
     return [
         unit(nation, UnitKind.NATION, "ประเทศไทย", "Thailand", None),
-        *(unit(a.code, UnitKind.REGION, a.name_th, a.name_en, nation) for a in geography.regions().values()),
-        *(unit(a.code, UnitKind.CLUSTER, a.name_th, a.name_en, a.region) for a in geography.clusters().values()),
         *(
-            unit(p.code, UnitKind.PROVINCE, f"จังหวัด{p.name_th}", p.name_en, p.region)
-            for p in geography.provinces().values()
+            unit(region.code, UnitKind.REGION, region.name_th, region.name_en, nation)
+            for region in geography.regions().values()
+        ),
+        *(
+            unit(cluster.code, UnitKind.CLUSTER, cluster.name_th, cluster.name_en, cluster.region)
+            for cluster in geography.clusters().values()
+        ),
+        *(
+            unit(province.code, UnitKind.PROVINCE, f"จังหวัด{province.name_th}", province.name_en, province.region)
+            for province in geography.provinces().values()
         ),
     ]
 
 
 def _seed_positions(session: Session) -> None:
-    known = set(session.scalars(select(Position.code)))
+    existing_codes = set(session.scalars(select(Position.code)))
     units = session.scalars(select(Unit)).all()
-    session.add_all(position for unit in units for position in _positions(unit) if position.code not in known)
+    session.add_all(position for unit in units for position in _positions(unit) if position.code not in existing_codes)
     session.flush()
 
 

@@ -50,18 +50,26 @@ from workflows.plans.signing.account_access import know_openings
 
 log = structlog.get_logger("web.accounts")
 _STAFFING: Final = "staffing"
-"""The pages on which people change who is in which position."""
+"""The blueprint of the pages on which users change who holds which position."""
 BLUEPRINTS = (
-    signing_in, with_provider, beginning, forgotten, own_sessions, own_password, own_identities, own_factor, inviting,
+    signing_in,
+    with_provider,
+    beginning,
+    forgotten,
+    own_sessions,
+    own_password,
+    own_identities,
+    own_factor,
+    inviting,
     users,
-)  # fmt: skip
+)
 
 
 def install_accounts(app: Flask) -> None:
-    """Tell Flask-Login how to find a signed-in person, and connect the accounts to the engine."""
+    """Register the user loader with Flask-Login, and connect the accounts to the engine."""
     login_manager.user_loader(_load)
     login_manager.init_app(app, add_context_processor=False)
-    # As a global it is looked up only where a template names it: error pages must not ask a database that is away.
+    # A global is evaluated only if a template uses it. Error pages must not query an unavailable database.
     app.jinja_env.globals["current_user"] = current_user
     app.jinja_env.globals["office_accounts"] = lambda: bool(composition().settings.sign_in_providers)
     parts: Composition = app.extensions[EXTENSION]
@@ -74,68 +82,71 @@ def install_accounts(app: Flask) -> None:
 
 
 def _load(token: str) -> SignedIn | None:
+    """Return the user of a session token, or None if the session is invalid or their permissions have changed."""
     settings = composition().settings
     with reading(hand_on=True) as read:
-        opened = sessions.find_session(read.session, token, now=read.now, settings=settings)
-        if opened is None:
+        web_session = sessions.find_session(read.session, token, now=read.now, settings=settings)
+        if web_session is None:
             return None
         prefetch_for_view(read)
-        ask_unread_ahead(read.session, opened.person_id)
-        capacities = tuple(directory().capacities_of(read.session, opened.person_id, read.now))
+        ask_unread_ahead(read.session, web_session.person_id)
+        capacities = tuple(directory().capacities_of(read.session, web_session.person_id, read.now))
         note_role_names(read.session)
         load_translations(read.session, select_locale())
         stamp = stamp_of(capacities, settings)
-        goes_on = stamp == opened.authority or _has_moved(read, opened, capacities)
+        stays_valid = stamp == web_session.authority or _has_moved(read, web_session, capacities)
         user = SignedIn(
             token=token,
-            session_id=opened.id,
-            account_id=opened.account_id,
-            person_id=opened.person_id,
-            login=opened.login,
-            name=(capacities and capacities[0].holder) or _name_of(read, opened),
+            session_id=web_session.id,
+            account_id=web_session.account_id,
+            person_id=web_session.person_id,
+            login=web_session.login,
+            name=(capacities and capacities[0].holder) or _name_of(read, web_session),
             capacities=capacities,
-            capacity=next((held for held in capacities if held.id == opened.capacity), usual_of(capacities)),
-            coming=coming_of(read, opened.person_id, capacities),
-            unread=unread_count(read.session, opened.person_id),
-            must_choose=opened.must_choose and may_use_password(opened.login, settings),
-            must_enrol=opened.stage is Stage.ENROL,
-            confirmed=settings.demo or read.now - opened.confirmed_at <= CONFIRMED_FOR,
+            capacity=next(
+                (capacity for capacity in capacities if capacity.id == web_session.capacity), usual_of(capacities)
+            ),
+            coming=coming_of(read, web_session.person_id, capacities),
+            unread=unread_count(read.session, web_session.person_id),
+            must_choose=web_session.must_choose and may_use_password(web_session.login, settings),
+            must_enrol=web_session.stage is Stage.ENROL,
+            confirmed=settings.demo or read.now - web_session.confirmed_at <= CONFIRMED_FOR,
         )
-        unwritten = read.now - opened.last_seen_at >= sessions.USE_WRITTEN_EVERY
-    if not goes_on:
-        _end_lapsed(opened)
+        is_last_use_stale = read.now - web_session.last_seen_at >= sessions.USE_WRITTEN_EVERY
+    if not stays_valid:
+        _end_lapsed(web_session)
         return None
-    if stamp != opened.authority:
+    if stamp != web_session.authority:
         with unit_of_work(SYSTEM) as uow:
-            sessions.keep_authority(uow.session, opened.id, stamp)
-    if unwritten and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
+            sessions.keep_authority(uow.session, web_session.id, stamp)
+    if is_last_use_stale and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
         g.session_use_recorded = True
-        _record_use(opened)
+        _record_use(web_session)
     return user
 
 
-def _name_of(read: Reading, opened: OpenSession) -> str:
-    return directory().names_of(read.session, [opened.person_id]).get(opened.person_id, opened.login)
+def _name_of(read: Reading, web_session: OpenSession) -> str:
+    return directory().names_of(read.session, [web_session.person_id]).get(web_session.person_id, web_session.login)
 
 
-def _has_moved(read: Reading, opened: OpenSession, capacities: Sequence[Capacity]) -> bool:
-    """Tell whether the person has gone straight to another position, which asks for no more than the one before.
+def _has_moved(read: Reading, web_session: OpenSession, capacities: Sequence[Capacity]) -> bool:
+    """Return whether the person was transferred directly to a position that needs no stronger sign-in.
 
-    On 1 October governors change their provinces: they work on, with the rights of the new one.
+    Governors change provinces on 1 October. They stay signed in, with the rights of the new position.
     """
     session, settings = read.session, composition().settings
-    if not capacities or not has_moved(session, opened.person_id, opened.created_at, read.now):
+    if not capacities or not has_moved(session, web_session.person_id, web_session.created_at, read.now):
         return False
-    later = written_since(session, opened.person_id, opened.created_at)
-    then = directory().capacities_of(session, opened.person_id, opened.created_at)
-    before = [held for held in then if held.id.partition("#")[0] not in later]
-    return needs_second_factor(before, settings) or not needs_second_factor(capacities, settings)
+    recorded_later = written_since(session, web_session.person_id, web_session.created_at)
+    at_sign_in = directory().capacities_of(session, web_session.person_id, web_session.created_at)
+    original_capacities = [capacity for capacity in at_sign_in if capacity.id.partition("#")[0] not in recorded_later]
+    return needs_second_factor(original_capacities, settings) or not needs_second_factor(capacities, settings)
 
 
 def _work_on(response: Response) -> Response:
-    """Let those go on who have just changed their own positions, as by a list in which they stand themselves.
+    """Keep users signed in after they change their own positions, for example by importing a list that names them.
 
-    Where the new ones ask for a second step that the session has not seen it ends, as for everybody else.
+    If the new positions require two-factor authentication and the old ones did not, the session ends as usual.
     """
     request = present_request()
     if request.method != "POST" or request.blueprint != _STAFFING or response.status_code >= HTTPStatus.BAD_REQUEST:
@@ -144,26 +155,32 @@ def _work_on(response: Response) -> Response:
         return response
     settings = composition().settings
     with reading() as read:
-        now = directory().capacities_of(read.session, current_user.person_id, read.now)
-    before = stamp_of(current_user.capacities, settings)
-    changed = stamp_of(now, settings) != before
-    if changed and now and needs_second_factor(now, settings) <= needs_second_factor(current_user.capacities, settings):
+        capacities = directory().capacities_of(read.session, current_user.person_id, read.now)
+    old_stamp = stamp_of(current_user.capacities, settings)
+    changed = stamp_of(capacities, settings) != old_stamp
+    if (
+        changed
+        and capacities
+        and needs_second_factor(capacities, settings) <= needs_second_factor(current_user.capacities, settings)
+    ):
         with unit_of_work(SYSTEM) as uow:
-            sessions.keep_authority(uow.session, current_user.session_id, stamp_of(now, settings))
+            sessions.keep_authority(uow.session, current_user.session_id, stamp_of(capacities, settings))
     return response
 
 
-def _end_lapsed(opened: OpenSession) -> None:
-    """End a session whose person may act in something else than when it began: nobody keeps what was taken away."""
+def _end_lapsed(web_session: OpenSession) -> None:
+    """End a session whose user's capacities have changed, so that nobody keeps a permission that was removed."""
     with unit_of_work(SYSTEM) as uow:
-        sessions.end_session(uow.session, opened.id, opened.account_id, EndReason.AUTHORITY_CHANGED, now=uow.now)
-    note("session_ended", account=opened.account_id, session=opened.id, reason=EndReason.AUTHORITY_CHANGED)
+        sessions.end_session(
+            uow.session, web_session.id, web_session.account_id, EndReason.AUTHORITY_CHANGED, now=uow.now
+        )
+    note("session_ended", account=web_session.account_id, session=web_session.id, reason=EndReason.AUTHORITY_CHANGED)
 
 
-def _record_use(opened: OpenSession) -> None:
-    """Write the sign of life in a transaction of its own; a page is not refused because that cannot be written."""
+def _record_use(web_session: OpenSession) -> None:
+    """Record the session's last use in a separate transaction. A failure to do so does not fail the request."""
     try:
         with unit_of_work(SYSTEM) as uow:
-            sessions.record_use(uow.session, opened.id, now=uow.now)
+            sessions.record_use(uow.session, web_session.id, now=uow.now)
     except (DatabaseUnavailable, ConcurrentUpdate) as error:
         log.warning("session_use_not_recorded", code=error.code)

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for the account pages: which response each kind of user gets at each route."""
 
 from __future__ import annotations
 
@@ -25,9 +25,10 @@ from web.core.permissions.access_terms import (
 )
 
 _PROVIDER: Final = (line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),)
-"""Of an installation that names no provider; which ones there are is said on its page for signing in."""
+"""The responses of an installation without identity providers. The sign-in page lists any that exist."""
 _OWN_PROVIDER: Final = (line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),)
-_FIRST_STEP_FIRST: Final = page_lines(SIGNED_IN)  # who has signed in is led on, everybody else back to the first step
+# Signed-in users are redirected onwards, and others back to sign-in.
+_FIRST_STEP_FIRST: Final = page_lines(SIGNED_IN)
 
 ROUTES: Final = (
     *under(
@@ -41,7 +42,9 @@ ROUTES: Final = (
         Route("GET", "with_provider.leave", _l("Sign out of a provider, too"), _PROVIDER),
         Route("GET", "beginning.show", _l("One-time link page"), page_lines(EVERYBODY)),
         Route(
-            "POST", "beginning.go_on", _l("Set the password of the account that a one-time link is for"),
+            "POST",
+            "beginning.go_on",
+            _l("Set the password of the account that a one-time link is for"),
             page_lines(EVERYBODY, answer=Answer.CHECKED),
         ),
         Route("GET", "forgotten.show", _l("Forgotten password page"), page_lines(EVERYBODY)),
@@ -52,10 +55,15 @@ ROUTES: Final = (
     ),
     *under(
         "account",
-        Route("POST", "accounts.capacity", _l("Switch to another of your positions"), (
-            line(Thing.OWN_RECORD, IN_OFFICE | {ELSEWHERE}, Answer.FORBIDDEN),
-            line(Thing.FOREIGN_RECORD, NOBODY, Answer.FORBIDDEN),
-        )),
+        Route(
+            "POST",
+            "accounts.capacity",
+            _l("Switch to another of your positions"),
+            (
+                line(Thing.OWN_RECORD, IN_OFFICE | {ELSEWHERE}, Answer.FORBIDDEN),
+                line(Thing.FOREIGN_RECORD, NOBODY, Answer.FORBIDDEN),
+            ),
+        ),
         Route("GET", "own_sessions.show", _l("Your active sessions"), page_lines(SIGNED_IN)),
         Route("POST", "own_sessions.end", _l("End one of your sessions"), PASSED_OVER_LINES),
         Route("GET", "own_password.show", _l("Password change form"), page_lines(SIGNED_IN)),
@@ -81,12 +89,17 @@ ROUTES: Final = (
         Route("GET", "users.show", _l("An account with its sessions"), managed_lines()),
         Route("POST", "users.end_sessions", _l("End the sessions of an account"), managed_lines()),
         Route("POST", "users.reset_second_factor", _l("Reset an account's two-factor authentication"), managed_lines()),
-        Route("POST", "users.set_closed", _l("Close an account, or open it again"), managed_lines(
-            answer=Answer.CHECKED,
-        )),
+        Route(
+            "POST",
+            "users.set_closed",
+            _l("Close an account, or open it again"),
+            managed_lines(
+                answer=Answer.CHECKED,
+            ),
+        ),
         Route("POST", "users.take_identity_off", _l("Unlink a user's work account"), managed_lines()),
         Route("POST", "users.send_link", _l("Give a user a password reset link"), managed_lines()),
         Route("POST", "users.clear_waiting", _l("Unblock an account"), managed_lines()),
         Route("POST", "users.clear_bucket", _l("Unblock an IP address"), page_lines(ADMINISTRATORS)),
     ),
-)  # fmt: skip
+)

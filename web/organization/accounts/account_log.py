@@ -1,4 +1,4 @@
-"""What is done with the accounts of others, on a page or by a command, stays on record for auditors."""
+"""Logs for auditors what is done to other people's accounts, in the browser or on the command line."""
 
 from __future__ import annotations
 
@@ -21,66 +21,78 @@ LONGEST_REASON: Final = 1_000
 
 
 class Deed(StrEnum):
-    """What is kept beside the ways in, of which owners are told, too."""
+    """The logged actions other than those in `WayIn`, of which the account's owner is also notified.
 
-    MADE = "made"  # with a password that somebody else knows
-    ADMINISTRATOR = "administrator"  # by the operator, past the second person
-    INVITED = "invited"  # by mail
-    INVITED_BY_SLIP = "invited_by_slip"  # whoever made it has seen the link
+    A slip is a printed page with a one-time link.
+    """
+
+    MADE = "made"  # The account was created with a password that somebody else knows.
+    ADMINISTRATOR = "administrator"  # The operator appointed an administrator without two-person approval.
+    INVITED = "invited"  # The invitation was emailed.
+    INVITED_BY_SLIP = "invited_by_slip"  # The person who printed the slip has seen the link.
     SIGNED_OUT = "signed_out"
-    LINK_SENT = "link_sent"  # by mail, to the address in the register
-    SLIP_USED = "slip_used"  # under the names of those who made the slip: nobody knows who has typed its code
-    INVITATION_USED = "invitation_used"  # the same of a slip with a first invitation
-    READDRESSED = "readdressed"  # before anybody has used the account: its invitation goes elsewhere
-    READDRESSED_USED = "readdressed_used"  # under the names of those who changed the address
+    LINK_SENT = "link_sent"  # A link was emailed to the address in the register.
+    SLIP_USED = "slip_used"  # Attributed to the slip's issuers, because nobody knows who typed its code.
+    INVITATION_USED = "invitation_used"  # Like SLIP_USED, for a slip with a first invitation.
+    # The email address of an unused account changed, which redirects its invitation.
+    READDRESSED = "readdressed"
+    READDRESSED_USED = "readdressed_used"  # Attributed to the people who changed the address.
 
 
 USE_OF: Final[dict[str, Deed]] = {WayIn.SLIP: Deed.SLIP_USED, Deed.INVITED_BY_SLIP: Deed.INVITATION_USED}
 FIRST_WAYS: Final = (Deed.INVITATION_USED, Deed.MADE, Deed.READDRESSED, Deed.READDRESSED_USED)
-"""The ways into an account that nobody had used."""
+"""The actions that give access to an account that nobody has used yet."""
 _OPENING: Final = (*FIRST_WAYS, Deed.SLIP_USED, WayIn.PASSWORD, WayIn.ADDRESS, WayIn.SECOND_STEP, WayIn.OFFICE_ACCOUNT)
 
 
 def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, by: str, reason: str = "") -> None:
-    """Keep who has done what with the accounts of people, and who approved it."""
+    """Log an action on these people's accounts, with who performed it and who approved it."""
     approver = approver_of(uow.session) or uow.actor.id
     operator = operator_name() if by == SYSTEM.id else ""
     uow.session.add_all(
         AccountAct(
-            person_id=one, kind=what, actor=by, approved_by=approver, operator=operator, reason=reason, at=uow.now
+            person_id=person_id, kind=what, actor=by, approved_by=approver, operator=operator, reason=reason, at=uow.now
         )
-        for one in sorted(set(persons))
+        for person_id in sorted(set(persons))
     )
 
 
 def keep_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
-    """Keep that a link was used, where it stood on a slip or went to a changed address: its own row goes in time."""
-    made_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
-    last = select(AccountAct).where(AccountAct.person_id == account.person_id).order_by(AccountAct.id.desc()).limit(1)
-    sent = AccountAct.kind.in_([*USE_OF, Deed.INVITED, Deed.LINK_SENT])
-    made = uow.session.scalar(last.where(AccountAct.at == made_at, sent))
-    if made is not None and made.kind in USE_OF:
-        _keep_sequel(uow, made, USE_OF[made.kind])
+    """Log the use of a link that was printed on a slip or sent to a changed address.
+
+    The link's own row is eventually purged, so it cannot serve as the record.
+    """
+    issued_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
+    latest_action = (
+        select(AccountAct).where(AccountAct.person_id == account.person_id).order_by(AccountAct.id.desc()).limit(1)
+    )
+    issues_link = AccountAct.kind.in_([*USE_OF, Deed.INVITED, Deed.LINK_SENT])
+    issuing_action = uow.session.scalar(latest_action.where(AccountAct.at == issued_at, issues_link))
+    if issuing_action is not None and issuing_action.kind in USE_OF:
+        _keep_sequel(uow, issuing_action, USE_OF[issuing_action.kind])
         return
-    before = uow.session.scalar(last.where(AccountAct.kind.in_([*FIRST_WAYS, Deed.SLIP_USED, WayIn.ADDRESS])))
-    if before is not None and before.kind == Deed.READDRESSED:
-        _keep_sequel(uow, before, Deed.READDRESSED_USED)
+    previous_access = uow.session.scalar(
+        latest_action.where(AccountAct.kind.in_([*FIRST_WAYS, Deed.SLIP_USED, WayIn.ADDRESS]))
+    )
+    if previous_access is not None and previous_access.kind == Deed.READDRESSED:
+        _keep_sequel(uow, previous_access, Deed.READDRESSED_USED)
 
 
-def _keep_sequel(uow: UnitOfWork, act: AccountAct, what: Deed) -> None:
-    by = {"actor": act.actor, "approved_by": act.approved_by, "operator": act.operator}
-    uow.session.add(AccountAct(person_id=act.person_id, kind=what, reason="", at=uow.now, **by))
+def _keep_sequel(uow: UnitOfWork, earlier: AccountAct, kind: Deed) -> None:
+    """Log an action under the names of the people who performed and approved an earlier one."""
+    attribution = {"actor": earlier.actor, "approved_by": earlier.approved_by, "operator": earlier.operator}
+    uow.session.add(AccountAct(person_id=earlier.person_id, kind=kind, reason="", at=uow.now, **attribution))
 
 
 def opened_by_others() -> Select[str, str, str, str, dt.datetime]:
-    """Return the question for the acts by which somebody else than its owner could have got into an account."""
-    acts = select(AccountAct.person_id, AccountAct.kind, AccountAct.actor, AccountAct.approved_by, AccountAct.at)
+    """Return a query for the actions that could have given somebody other than its owner access to an account."""
+    actions = select(AccountAct.person_id, AccountAct.kind, AccountAct.actor, AccountAct.approved_by, AccountAct.at)
     by_another = (AccountAct.actor != AccountAct.person_id) | (AccountAct.approved_by != AccountAct.person_id)
-    return acts.where(AccountAct.kind.in_(_OPENING), by_another)
+    return actions.where(AccountAct.kind.in_(_OPENING), by_another)
 
 
 def operator_name() -> str:
-    """Return who has signed in to the machine, also behind sudo; else the account under which the command runs."""
+    """Return the user who logged in to the server, even under sudo, or else the account that runs the command."""
     with suppress(OSError):
         return os.getlogin()
     with suppress(KeyError):

@@ -1,4 +1,4 @@
-"""What follows when the register has another address of somebody: a link that lies at the earlier one is replaced."""
+"""Updates accounts when a person's email address changes, replacing links that went to the old address."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from workflows.organization.staffing.accounts import AccountUpdates, connected_a
 
 @dataclass(frozen=True, slots=True)
 class StoredAccounts:
-    """Implements the port `workflows.organization.staffing.accounts.Accounts` with the account tables."""
+    """Implements `workflows.organization.staffing.accounts.Accounts` with the account tables."""
 
     settings: Settings
 
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
-        """Return those people who have started to use an account."""
+        """Return the given people who have started to use an account."""
         return owners_among(session, people)
 
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
@@ -44,11 +44,11 @@ class StoredAccounts:
             tell_owners(uow, owners_among(uow.session, renamed), WayIn.NAME, by=uow.actor.id)
         if not readdressed:
             return AccountUpdates()
-        sent = readdress(uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id)
+        admissions = readdress(uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id)
         note_addresses(uow, readdressed, by=uow.actor.id)
         return AccountUpdates(
-            resent_to=[each.email for each in sent if each.email],
-            unreachable=[each.name for each in sent if not each.email],
+            resent_to=[admission.email for admission in admissions if admission.email],
+            unreachable=[admission.name for admission in admissions if not admission.email],
             login=_login_of(uow, readdressed) if len(readdressed) == 1 else "",
         )
 
@@ -68,37 +68,37 @@ def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
 def readdress(
     session: Session, persons: Collection[str], *, now: dt.datetime, settings: Settings, by: str = ""
 ) -> list[Admission]:
-    """End the open links that these people got by mail, and send a new letter to the address that each has now.
+    """Revoke the open links that were emailed to these people, and send new ones to their current addresses.
 
-    Links on paper stay as they are. Who gets no letter is returned without an address.
+    Printed links stay valid. A person who gets no email is returned with an empty address.
     """
     session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
-    moved = []
+    admissions = []
     for purpose, accounts in _lying_elsewhere(session, persons, now).items():
         admitted = admit(session, accounts, purpose, now=now, settings=settings)
-        reached = [each for each in admitted if each.email and has_mail(settings)]
+        reached = [admission for admission in admitted if admission.email and has_mail(settings)]
         post(session, reached, purpose, now=now, settings=settings, by=by)
-        unreached = [replace(each, email="") for each in admitted if each not in reached]
-        end_links(session, [each.account_id for each in unreached], purpose, now=now)
-        moved += [*reached, *unreached]
-    return moved
+        unreached = [replace(admission, email="") for admission in admitted if admission not in reached]
+        end_links(session, [admission.account_id for admission in unreached], purpose, now=now)
+        admissions += [*reached, *unreached]
+    return admissions
 
 
 def _lying_elsewhere(session: Session, persons: Collection[str], now: dt.datetime) -> dict[Purpose, list[Account]]:
-    """Return the accounts whose open link went out by mail, by what it is for."""
-    by_mail = (
+    """Return the accounts with an open link that was sent by email, grouped by the link's purpose."""
+    deliveries = (
         select(Delivery.id)
         .where(Delivery.person_id == Account.person_id, Delivery.created_at >= OneTimeLink.created_at)
-        .where(Delivery.kind == OneTimeLink.purpose)  # letters are called as what their link is for
+        .where(Delivery.kind == OneTimeLink.purpose)  # An email's kind equals its link's purpose.
     )
-    found = (
+    query = (
         select(OneTimeLink.purpose, Account)
         .join(Account, Account.id == OneTimeLink.account_id)
-        .where(Account.person_id.in_(persons), are_open(now), by_mail.exists())
+        .where(Account.person_id.in_(persons), are_open(now), deliveries.exists())
         .where(OneTimeLink.used_at.is_(None), OneTimeLink.replaced_at.is_(None), OneTimeLink.ends_at > now)
         .order_by(Account.id)
     )
-    lying: dict[Purpose, list[Account]] = defaultdict(list)
-    for purpose, account in session.execute(found):
-        lying[Purpose(purpose)].append(account)
-    return lying
+    by_purpose: dict[Purpose, list[Account]] = defaultdict(list)
+    for purpose, account in session.execute(query):
+        by_purpose[Purpose(purpose)].append(account)
+    return by_purpose

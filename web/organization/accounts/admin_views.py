@@ -82,21 +82,23 @@ blueprint = Blueprint("users", __name__, url_prefix="/users")
 
 @dataclass(frozen=True, slots=True)
 class SentLetter:
-    """One letter in words."""
+    """An email with a link, prepared for display."""
 
     kind: LazyString | str
-    address: str  # empty where it is not known any more
-    at: dt.datetime  # when it left; when it was written, where it has not
+    address: str  # empty if it is no longer known
+    at: dt.datetime  # when it was sent or, if it has not been sent, when it was created
     state: DeliveryState
     state_words: LazyString
     trouble: LazyString | str
 
 
 def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
-    """Return the last letters with links to the account of a person, the newest first."""
-    of_accounts = Delivery.kind.in_([str(kind) for kind in OF_ACCOUNTS])
-    mine = select(Delivery).where(Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), of_accounts)
-    rows = session.scalars(mine.order_by(Delivery.id.desc()).limit(SHOWN)).all()
+    """Return the latest emails with links to a person's account, newest first."""
+    is_account_email = Delivery.kind.in_([str(kind) for kind in OF_ACCOUNTS])
+    query = select(Delivery).where(
+        Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), is_account_email
+    )
+    rows = session.scalars(query.order_by(Delivery.id.desc()).limit(SHOWN)).all()
     facts = facts_of(session, rows)
     return [
         SentLetter(
@@ -111,17 +113,17 @@ def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
     ]
 
 
-def remedy_of(letters: Sequence[SentLetter]) -> LazyString:
-    """Return what to do for somebody who says that no letter has come."""
-    if not letters:
+def remedy_of(emails: Sequence[SentLetter]) -> LazyString:
+    """Return advice for helping a person who says that no email has arrived."""
+    if not emails:
         return _l("No link has been emailed to this person. Send one now, or print a slip.")
-    return _REMEDIES.get(letters[0].state, _REMEDIES[DeliveryState.DROPPED])
+    return _REMEDIES.get(emails[0].state, _REMEDIES[DeliveryState.DROPPED])
 
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
 def index() -> str | Response:
-    """List accounts by the names of people, a page at a time; a person who is named leads to the own account."""
+    """List a page of accounts by name. With the `person` argument, redirect to that person's account."""
     if person := request.args.get("person", "")[:LONGEST_CODE]:
         return _lead_to(person)
     with reading() as read:
@@ -131,7 +133,7 @@ def index() -> str | Response:
 @blueprint.get("/<int:account_id>")
 @requires_role(ADMINISTRATOR)
 def show(account_id: int) -> str:
-    """Show an account: who it is, where it is signed in, its second step, whether it must wait."""
+    """Show an account with its owner, sessions, two-factor authentication and lockouts."""
     return _page(account_id)
 
 
@@ -140,22 +142,24 @@ def show(account_id: int) -> str:
 @confirmed
 def end_sessions(account_id: int) -> Response:
     """End one session of an account, or all of them."""
-    chosen = request.form.get("session", "")
+    session_id = request.form.get("session", "")
 
     def end(uow: UnitOfWork, account: Account) -> int:
-        if not chosen:
+        if not session_id:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
-        if not chosen.isdecimal() or int(chosen) > LARGEST_ID:
+        if not session_id.isdecimal() or int(session_id) > LARGEST_ID:
             return 0
-        return int(sessions.end_session(uow.session, int(chosen), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now))
+        return int(
+            sessions.end_session(uow.session, int(session_id), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
+        )
 
-    def act(uow: UnitOfWork) -> int:
+    def end_and_log(uow: UnitOfWork) -> int:
         account = _account(uow, account_id)
         if ended := end(uow, account):
             keep_acts(uow, [account.person_id], Deed.SIGNED_OUT, by=uow.actor.id)
         return ended
 
-    count = transact(act)
+    count = transact(end_and_log)
     note("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
     flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
     return _back(account_id)
@@ -165,7 +169,7 @@ def end_sessions(account_id: int) -> Response:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
-    """Forget the second step of somebody who has lost it; all sessions of the account end."""
+    """Reset two-factor authentication for a person who has lost their authenticator, and end all their sessions."""
     return _submit(ResetSecondFactor(account_id))
 
 
@@ -173,7 +177,7 @@ def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def set_closed(account_id: int) -> str | Response | tuple[str, int]:
-    """Close an account, which ends all its sessions, or open it again, with a reason; nobody closes the own one."""
+    """Close or reopen an account with a reason. Closing ends all its sessions. Nobody can close their own."""
     return _submit(_closing(account_id, request.form))
 
 
@@ -181,7 +185,7 @@ def set_closed(account_id: int) -> str | Response | tuple[str, int]:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
-    """Let an account of a provider open this one no longer; all sessions end."""
+    """Unlink a work account from this account, and end all its sessions."""
     return _submit(_unlinking(account_id, request.form))
 
 
@@ -189,7 +193,7 @@ def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def send_link(account_id: int) -> str | Response | tuple[str, int]:
-    """Give somebody a link for a password, by mail or on paper; the present one stays until it is used."""
+    """Give a person a link to set a password, by email or on paper. The old password works until it is used."""
     with reading() as read:
         _account(read, account_id)
     if question := ask_about_address():
@@ -198,7 +202,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
         return _submit(IssueSignInSlip(account_id))
     settings = composition().settings
 
-    def act(uow: UnitOfWork) -> Admission | None:
+    def email_link(uow: UnitOfWork) -> Admission | None:
         account = _account(uow, account_id)
         if not account.is_open(uow.now) or not address_of_person(uow.session, account.person_id):
             return None
@@ -210,7 +214,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
         keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
         return admitted
 
-    admitted = transact(act) if has_mail(settings) else None
+    admitted = transact(email_link) if has_mail(settings) else None
     if admitted is None:
         flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
         return _back(account_id)
@@ -222,7 +226,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
 @blueprint.post("/<int:account_id>/waiting/clear")
 @requires_role(ADMINISTRATOR)
 def clear_waiting(account_id: int) -> Response:
-    """Let somebody who mistyped too often try again at once."""
+    """Unblock an account that is locked out after too many failed attempts."""
     transact(lambda uow: lockout.clear(uow.session, account_id=_account(uow, account_id).id))
     note("waiting_cleared", account=account_id, by=current_user.account_id)
     flash(_("The account is unblocked."), "done")
@@ -232,7 +236,7 @@ def clear_waiting(account_id: int) -> Response:
 @blueprint.post("/waiting/clear")
 @requires_role(ADMINISTRATOR)
 def clear_bucket() -> Response:
-    """Let one address or name try again at once."""
+    """Unblock one IP address or sign-in name."""
     key = request.form.get("key", "")[:120]
     transact(lambda uow: lockout.clear(uow.session, key=key))
     note("waiting_cleared", by=current_user.account_id)
@@ -245,7 +249,7 @@ def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
     with reading() as read:
         account = _account(read, account_id)
         capacities = directory().capacities_of(read.session, account.person_id, read.now)
-        letters = letters_of(read.session, account.person_id)
+        emails = letters_of(read.session, account.person_id)
         ended = sessions.ended_sessions_of(read.session, account.id, now=read.now, settings=settings, limit=ENDED_SHOWN)
         return render_template(
             "accounts/user.html",
@@ -267,8 +271,8 @@ def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
             sign_in_name=names_of(read.session, [account], now=read.now)[account.id],
             address=address_of_person(read.session, account.person_id),
             mail=has_mail(settings),
-            letters=letters,
-            remedy=remedy_of(letters),
+            letters=emails,
+            remedy=remedy_of(emails),
             reason=reason,
             problem=problem,
             takes_two=bool(closing_actions(read, account, closes=account.disabled_at is None)),
@@ -294,27 +298,29 @@ def _closing(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
 
 
 def _unlinking(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
-    chosen = form.get("identity", "")
-    return UnlinkIdentity(account_id, int(chosen) if chosen.isdecimal() and int(chosen) <= LARGEST_ID else 0)
+    identity_id = form.get("identity", "")
+    return UnlinkIdentity(
+        account_id, int(identity_id) if identity_id.isdecimal() and int(identity_id) <= LARGEST_ID else 0
+    )
 
 
-converts("users.set_closed")(lambda _uow, sent: _closing(sent.arguments["account_id"], sent.fields))
-converts("users.take_identity_off")(lambda _uow, sent: _unlinking(sent.arguments["account_id"], sent.fields))
-converts("users.reset_second_factor")(lambda _uow, sent: ResetSecondFactor(sent.arguments["account_id"]))
-converts("users.send_link")(lambda _uow, sent: IssueSignInSlip(sent.arguments["account_id"]))
+converts("users.set_closed")(lambda _uow, form: _closing(form.arguments["account_id"], form.fields))
+converts("users.take_identity_off")(lambda _uow, form: _unlinking(form.arguments["account_id"], form.fields))
+converts("users.reset_second_factor")(lambda _uow, form: ResetSecondFactor(form.arguments["account_id"]))
+converts("users.send_link")(lambda _uow, form: IssueSignInSlip(form.arguments["account_id"]))
 
 
 def _list(read: Reading) -> str:
     text, after = request.args.get("q", "")[:LONGEST], service.clean_login(request.args.get("after", ""))
-    found = service.list_accounts(read.session, after=after, limit=PAGE + 1, text=text)
-    shown, pagination = cursor_page("after", found, PAGE, lambda account: account.login)
-    people = {account.person_id for account in shown}
+    accounts = service.list_accounts(read.session, after=after, limit=PAGE + 1, text=text)
+    page, pagination = cursor_page("after", accounts, PAGE, lambda account: account.login)
+    people = {account.person_id for account in page}
     return render_template(
         "accounts/users.html",
-        accounts=shown,
+        accounts=page,
         now=read.now,
         names=directory().names_of(read.session, people),
-        idle=people - {each.person for each in capacities_of_any(read.session, people, read.now)},
+        idle=people - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
         uninvited=_uninvited(read, text) if text.strip() and not after else (),
         waiting=_waiting(read),
         q=text.strip(),
@@ -323,9 +329,9 @@ def _list(read: Reading) -> str:
 
 
 def _uninvited(read: Reading, text: str) -> Sequence[Invitee]:
-    """Return those of the first people with these words who have no account yet."""
-    found = directory().find_people(read.session, text, Among(others=Others.EVERYBODY), read.now)
-    return find_invitees(read.session, now=read.now, persons=[each.id for each in found.people])
+    """Return the people among the first search results who have no account yet."""
+    matches = directory().find_people(read.session, text, Among(others=Others.EVERYBODY), read.now)
+    return find_invitees(read.session, now=read.now, persons=[person.id for person in matches.people])
 
 
 def _account(read: Reading, account_id: int) -> Account:
@@ -336,7 +342,7 @@ def _account(read: Reading, account_id: int) -> Account:
 
 
 def _waiting(read: Reading, account_id: int | None = None) -> list[dict[str, object]]:
-    """Return what must wait now, as the pages tell it."""
+    """Return the current lockouts in the form that the templates display."""
     return [
         {
             "key": row.key,
@@ -351,7 +357,7 @@ def _waiting(read: Reading, account_id: int | None = None) -> list[dict[str, obj
 
 
 def _lead_to(person: str) -> Response:
-    """Lead to the account of a person, or to inviting them."""
+    """Redirect to a person's account or, if they have none, to the page for inviting them."""
     with reading() as read:
         account = service.any_account(read.session, person_id=person)
     return redirect(url_for("inviting.show", person=person), code=303) if account is None else _back(account.id)

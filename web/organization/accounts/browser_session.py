@@ -26,7 +26,7 @@ from web.organization.accounts.models import Account
 from web.organization.accounts.sign_in_names import keep_address
 from workflows.organization.authority import administers
 
-# In this order: most browsers also name those whom they descend from.
+# The order matters, because most browsers also name the browsers that they derive from.
 _BROWSERS: Final = (
     ("Edg/", "Edge"),
     ("EdgA/", "Edge"),
@@ -52,24 +52,24 @@ _SYSTEMS: Final = (
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
-CAME_WITH = "provider"  # at which somebody may still be signed in, whoever signs in here
+CAME_WITH = "provider"  # the provider at which the browser may still be signed in, whoever signs in here
 _KEPT = ("language", JUST_CHOSEN, "shortcuts", CAME_WITH)
 
 
 @dataclass(frozen=True, slots=True)
 class Entrance:
-    """A session that was opened, before the browser has it."""
+    """A session that has been opened but not yet given to the browser."""
 
     session_id: int
     token: str
     stage: Stage
-    language: str | None  # None until the second step is passed
+    language: str | None  # None until two-factor authentication has succeeded
 
 
 def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_enough: bool = False) -> Entrance:
-    """Open a session for this browser in the place of the one it has.
+    """Open a session for this browser, replacing its current one.
 
-    `is_enough` says that no second step is asked for: after the demo's one click, or where a provider has seen to it.
+    Callers skip two-factor authentication for the demo's one-click sign-in, or if a provider has already done it.
     """
     settings = composition().settings
     capacities = directory().capacities_of(uow.session, account.person_id, uow.now)
@@ -97,7 +97,7 @@ def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_e
 
 
 def give(entrance: Entrance) -> None:
-    """Give the browser its session, once that is in the database; nothing of an earlier visitor goes on."""
+    """Put a committed session into the browser's cookie, and discard the previous user's data."""
     _start_over()
     if entrance.language is not None:
         speak(entrance.language)
@@ -105,7 +105,7 @@ def give(entrance: Entrance) -> None:
 
 
 def give_renewed(token: str) -> None:
-    """Give the browser the new token of the session that it has; the forms of its pages stay usable."""
+    """Put the session's new token into the cookie. Forms on pages that are already open stay usable."""
     session[_TOKEN] = token
 
 
@@ -116,7 +116,7 @@ def give_up(uow: UnitOfWork) -> None:
 
 
 def present_token() -> str | None:
-    """Return the token in this browser's cookie, whether it still opens anything or not."""
+    """Return the token in this browser's cookie, whether or not it is still valid."""
     token = session.get(_TOKEN)
     return token if isinstance(token, str) else None
 
@@ -127,16 +127,16 @@ def second_step_token() -> str | None:
     return token if isinstance(token, str) else None
 
 
-def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], wanted: str) -> Capacity | None:
-    """Return the position to begin in: the wanted one, else that of the last time, else where most waits."""
-    usual = usual_of(capacities)
-    if usual is None or len(capacities) == 1:
-        return usual
-    known = {held.id: held for held in capacities}
-    before = known.get(wanted) or known.get(sessions.last_capacity(uow.session, account.id))
-    if before is not None or administers(usual.groups):
-        return before or usual
-    return max(capacities, key=lambda held: count_work(uow, account.person_id, held))
+def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], requested: str) -> Capacity | None:
+    """Return the capacity to start in: the requested one, else the last one used, else the one with most work."""
+    default = usual_of(capacities)
+    if default is None or len(capacities) == 1:
+        return default
+    by_id = {capacity.id: capacity for capacity in capacities}
+    preferred = by_id.get(requested) or by_id.get(sessions.last_capacity(uow.session, account.id))
+    if preferred is not None or administers(default.groups):
+        return preferred or default
+    return max(capacities, key=lambda capacity: count_work(uow, account.person_id, capacity))
 
 
 def _end_present(uow: UnitOfWork, reason: EndReason) -> None:
@@ -146,14 +146,14 @@ def _end_present(uow: UnitOfWork, reason: EndReason) -> None:
 
 
 def _start_over() -> None:
-    kept = {name: session[name] for name in _KEPT if name in session}
+    preserved = {name: session[name] for name in _KEPT if name in session}
     session.clear()
-    session.update(kept)
+    session.update(preserved)
     session.permanent = True
-    generate_csrf()  # now: two pages that are opened at once must not each make a token of their own
+    generate_csrf()  # Do this now, so that two pages opened at once do not each create their own token.
 
 
 def browser_in_words(user_agent: str) -> str:
-    """Return browser and system, empty when neither is known."""
-    known = (next((name for sign, name in table if sign in user_agent), "") for table in (_BROWSERS, _SYSTEMS))
-    return ", ".join(name for name in known if name)
+    """Return the names of the browser and operating system, or an empty string if neither is known."""
+    names = (next((name for marker, name in table if marker in user_agent), "") for table in (_BROWSERS, _SYSTEMS))
+    return ", ".join(name for name in names if name)

@@ -34,13 +34,16 @@ class AccountChangeRefused(DomainError):
 
 
 def closing_actions(read: UnitOfWork, account: Account, *, closes: bool) -> Sequence[str]:
-    """Closing counts if it locks somebody out of a position. Opening counts if the account has been used."""
+    """Return the actions of the two-person rule that closing or reopening an account counts as.
+
+    Closing counts if it locks somebody out of a position. Reopening counts if the account has been used.
+    """
     if closes == (account.disabled_at is not None):
         return ()
     if not closes:
         return ("account_access",) if account.has_begun else ()
-    holds = capacities_of_any(read.session, [account.person_id], read.now)
-    return ("dismiss",) if holds or is_appointed(read.session, account.person_id, read.now) else ()
+    capacities = capacities_of_any(read.session, [account.person_id], read.now)
+    return ("dismiss",) if capacities or is_appointed(read.session, account.person_id, read.now) else ()
 
 
 @dataclass(frozen=True)
@@ -53,10 +56,10 @@ class AccountCommand(ChangeCommand[Result]):
 
     def row(self, session: Session) -> Account:
         """Return the account, or raise `AccountChangeRefused`."""
-        found = service.get_account(session, self.account)
-        if found is None:
+        account = service.get_account(session, self.account)
+        if account is None:
             raise AccountChangeRefused(why="unknown")
-        return found
+        return account
 
 
 @dataclass(frozen=True)
@@ -129,12 +132,14 @@ class UnlinkIdentity(AccountCommand[None]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if all(one.id != self.identity for one in identities.of_account(uow.session, self.account)):
+        if all(identity.id != self.identity for identity in identities.of_account(uow.session, self.account)):
             raise AccountChangeRefused(why="not_linked")
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        (linked,) = (one for one in identities.of_account(uow.session, self.account) if one.id == self.identity)
+        (linked,) = (
+            identity for identity in identities.of_account(uow.session, self.account) if identity.id == self.identity
+        )
         return [Difference(_label("identity"), (text(linked.issuer),), _label("removed")), _signed_out()]
 
     @override
@@ -179,16 +184,16 @@ class IssueSignInSlip(AccountCommand[Admission]):
 
 def own_account(uow: UnitOfWork) -> int | None:
     """Return the id of the actor's account, if they have one."""
-    found = service.any_account(uow.session, person_id=uow.actor.id)
-    return found.id if found else None
+    account = service.any_account(uow.session, person_id=uow.actor.id)
+    return account.id if account else None
 
 
 def _label(code: str) -> tuple[Value]:
     return (Value("account_label", code),)
 
 
-def _row(item: str, before: str, after: str) -> Difference:
-    return Difference(_label(item), _label(before), _label(after))
+def _row(subject: str, before: str, after: str) -> Difference:
+    return Difference(_label(subject), _label(before), _label(after))
 
 
 def _signed_out() -> Difference:

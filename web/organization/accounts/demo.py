@@ -1,4 +1,4 @@
-"""Accounts for the people of the demo: they have no password, the sign-in page of the demo switches to them."""
+"""Creates the demo's accounts. They have no password, because the demo's sign-in page switches to them."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ if TYPE_CHECKING:
 
 
 def create_demo_accounts(engine: ProcessEngine) -> int:
-    """Make an account for everybody of the cast who has none; returns how many were made."""
-    made = 0
+    """Create an account for every demo person who has none, and return how many were created."""
+    created_count = 0
     with engine.unit_of_work() as uow:
         for person in people():
             if service.any_account(uow.session, login=person, person_id=person) is None:
                 service.create_account(uow.session, person_id=person, login=person, password_hash=None, now=uow.now)
-                made += 1
-    return made
+                created_count += 1
+    return created_count

@@ -1,4 +1,4 @@
-"""From which day on there is work for somebody who has no position yet, and in which one."""
+"""Finds the first position and start date of a person who holds no position yet."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from workflows.organization.directory.staff import next_holding
 
 
 def coming_of(read: Reading, person_id: str, capacities: Sequence[Capacity]) -> Coming | None:
-    """Return what somebody begins with on a later day; none for who has a position today, or will have none."""
-    holding = None if capacities else next_holding(read.session, person_id, read.now)
-    if holding is None:
+    """Return a person's future position and its start, or None if they hold a position today or will get none."""
+    appointment = None if capacities else next_holding(read.session, person_id, read.now)
+    if appointment is None:
         return None
-    return Coming(directory().group_title(read.session, holding.position), holding.valid_from)
+    return Coming(directory().group_title(read.session, appointment.position), appointment.valid_from)

@@ -1,4 +1,4 @@
-"""Accounts, their sessions, second factors and waiting times (web_*); who the people are stands in the organisation."""
+"""The tables of accounts, sessions, second factors and lockouts (web_*). People are in the staff register."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 
 class Identity(Base):
-    """The account of a person at a provider, which opens the account here; never found by a name."""
+    """A work account at a provider that is linked to an account here. It is never looked up by name."""
 
     __tablename__ = "web_identity"
     __table_args__ = (
-        Index("ix_web_identity_subject", "subject", "issuer", unique=True),  # who comes from there
+        Index("ix_web_identity_subject", "subject", "issuer", unique=True),  # the lookup at sign-in
         Index("ix_web_identity_account_id", "account_id", "issuer", unique=True),
     )
 
@@ -40,7 +40,7 @@ class Identity(Base):
     account_id: Mapped[int] = mapped_column(BIG, ForeignKey("web_account.id"))
     issuer: Mapped[str] = mapped_column(String(300))
     subject: Mapped[str] = mapped_column(String(255))  # the `sub` claim, or its hash: see subject_hashes
-    shown: Mapped[str] = mapped_column(String(200))  # as what people know it: an address, a name there
+    shown: Mapped[str] = mapped_column(String(200))  # the email address or name to display
     linked_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     used_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
 
@@ -65,7 +65,7 @@ class AuthTimeException(Base):
 
 
 class Account(Base):
-    """The right of a person to sign in; without a password hash nobody can sign in by password."""
+    """A person's account. Without a password hash, it cannot be signed in to with a password."""
 
     __tablename__ = "web_account"
 
@@ -76,14 +76,15 @@ class Account(Base):
     must_choose: Mapped[bool] = mapped_column(
         default=False
     )  # somebody else knows the password: another one comes first
-    # A hash of the address that led to this account alone: it goes on doing so when others get the same one.
+    # The hash of an email address that once identified only this account. It stays this account's sign-in name if other
+    # people get the same address.
     address_mark: Mapped[str | None] = mapped_column(String(64))
     disabled_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     created_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     left_at: Mapped[dt.datetime | None] = column_property(  # when the person leaves or left, as the register says
         select(Person.left_at).where(Person.id == person_id).correlate_except(Person).scalar_subquery()
     )
-    has_begun: Mapped[bool] = column_property(  # whether something opens it: a password, or an account of the office
+    has_begun: Mapped[bool] = column_property(  # whether it has a password or a linked work account
         or_(
             password_hash.is_not(None),
             select(Identity.id).where(Identity.account_id == id).correlate_except(Identity).exists(),  # noqa: A003 (the column)
@@ -91,7 +92,7 @@ class Account(Base):
     )
 
     def is_open(self, now: dt.datetime) -> bool:
-        """Tell whether somebody may be let in; everything that opens an account asks here, or `are_open`."""
+        """Return whether the account may be signed in to. Every sign-in method checks this or `are_open`."""
         return self.disabled_at is None and (self.left_at is None or self.left_at > now)
 
 
@@ -102,20 +103,20 @@ def are_open(now: At) -> ColumnElement[bool]:
 
 @cache
 def who_signs_in(*, demo: bool) -> Select[str]:
-    """Return the question who can sign in; in a demo nobody needs a password for that."""
+    """Return a query for the people who can sign in. In a demo, nobody needs a password."""
     usable = select(Account.person_id).where(Account.disabled_at.is_(None))
     return usable if demo else usable.where(Account.has_begun)
 
 
 def whose_is_closed() -> Select[str]:
-    """Return the question whose account is closed."""
+    """Return a query for the people whose account is closed."""
     return select(Account.person_id).where(Account.disabled_at.is_not(None))
 
 
 class WebSession(Base):
-    """One signed-in browser; the cookie holds a token of which only the hash stands here.
+    """One signed-in browser. Its cookie holds a token, of which only the hash is stored.
 
-    The row stays for a while when the session is over, and says why it ended.
+    The row is kept for a while after the session ends, and records why it ended.
     """
 
     __tablename__ = "web_session"
@@ -128,19 +129,20 @@ class WebSession(Base):
         String(10)
     )  # what is still missing: see web.organization.accounts.credentials.sessions.Stage
     capacity: Mapped[str] = mapped_column(String(100))  # the position in which the person acts
-    authority: Mapped[str] = mapped_column(String(64))  # a hash of all that the person might act in when it began
+    # a hash of the person's capacities: see permissions_stamp
+    authority: Mapped[str] = mapped_column(String(64))
     created_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     last_seen_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # written once a minute at most
     confirmed_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # when the person last proved who they are
-    expires_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # whatever happens
+    expires_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # regardless of activity
     ended_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     end_reason: Mapped[str | None] = mapped_column(String(30))
     address: Mapped[str] = mapped_column(String(64))
-    browser: Mapped[str] = mapped_column(String(100))  # in words
+    browser: Mapped[str] = mapped_column(String(100))  # such as "Chrome, Windows"
 
 
 class SecondFactor(Base):
-    """The shared secret of an account's authenticator, encrypted; a code's step is used once."""
+    """The encrypted secret of an account's authenticator. `last_step` prevents the reuse of a code."""
 
     __tablename__ = "web_second_factor"
 
@@ -151,7 +153,7 @@ class SecondFactor(Base):
 
 
 class RecoveryCode(Base):
-    """One of the codes that stand in for a lost authenticator: its first part to find it, the rest hashed."""
+    """A code that replaces a lost authenticator. Its first part is the lookup handle, and the rest is hashed."""
 
     __tablename__ = "web_recovery_code"
     __table_args__ = (Index("ix_web_recovery_code_account_id", "account_id", "handle", unique=True),)
@@ -164,12 +166,12 @@ class RecoveryCode(Base):
 
 
 class OneTimeLink(Base):
-    """A link that sets the password of an account once; the row stays for a while and says what became of it."""
+    """A link that sets an account's password once. The row is kept for a while to record the outcome."""
 
     __tablename__ = "web_one_time_link"
     __table_args__ = (
         Index("ix_web_one_time_link_account_id", "account_id", "purpose"),
-        Index("ix_web_one_time_link_ends_at", "ends_at"),  # what is over its time
+        Index("ix_web_one_time_link_ends_at", "ends_at"),  # finds expired links
     )
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
@@ -180,21 +182,23 @@ class OneTimeLink(Base):
     ends_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     used_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     replaced_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())  # by a newer one
-    made_by: Mapped[int | None] = mapped_column(BIG)  # the account of who made it; none: the command, or its owner
+    # the creator's account; None for the command line or self-service
+    made_by: Mapped[int | None] = mapped_column(BIG)
 
 
 class PasswordRequest(Base):
-    """Somebody has asked for a new password; the worker sends the letter, so that the page answers everybody alike."""
+    """A request for a new password. The worker sends the email, so that the page responds to everybody alike."""
 
     __tablename__ = "web_password_request"
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
-    account_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("web_account.id"))  # None: nobody has the name
+    # None for an unknown name
+    account_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("web_account.id"))
     asked_at: Mapped[dt.datetime] = mapped_column(UtcDateTime(), index=True)  # the worker looks for the earliest
 
 
 class Throttle(Base):
-    """How many attempts were made lately in one bucket (a name, an address, …), and until when the next must wait."""
+    """The recent attempts in one bucket, such as a name or an IP address, and when the next is allowed."""
 
     __tablename__ = "web_throttle"
     __table_args__ = (
@@ -205,21 +209,24 @@ class Throttle(Base):
     key: Mapped[str] = mapped_column(String(120), primary_key=True)
     account_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("web_account.id"))  # None: an address, or no account
     address: Mapped[str] = mapped_column(String(64))  # empty where attempts from everywhere are counted together
-    attempts: Mapped[float] = mapped_column(Float())  # falls with time
-    at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # of the last attempt
+    attempts: Mapped[float] = mapped_column(Float())  # decreases over time
+    at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # the time of the last attempt
     free_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
 
 
 class AccountAct(Base):
-    """What somebody has done with the account of another; triggers let it stay, and only names leave its texts."""
+    """An audit entry for an action on another person's account.
+
+    Triggers protect the row. The only permitted change is the removal of names from its texts.
+    """
 
     __tablename__ = "web_account_act"
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
-    person_id: Mapped[str] = mapped_column(String(64), index=True)  # whose account
-    kind: Mapped[str] = mapped_column(String(20))  # WayIn, or web.organization.accounts.acts.Deed
+    person_id: Mapped[str] = mapped_column(String(64), index=True)  # the account's owner
+    kind: Mapped[str] = mapped_column(String(20))  # a `WayIn`, or an action kind from account_log.py
     actor: Mapped[str] = mapped_column(String(64), index=True)
-    approved_by: Mapped[str] = mapped_column(String(64), index=True)  # the actor, where one did it alone
-    operator: Mapped[str] = mapped_column(Text())  # of a command: who was signed in to the machine
+    approved_by: Mapped[str] = mapped_column(String(64), index=True)  # the actor, if there was no second person
+    operator: Mapped[str] = mapped_column(Text())  # for the command line: who was logged in to the server
     reason: Mapped[str] = mapped_column(Text())
     at: Mapped[dt.datetime] = mapped_column(UtcDateTime(), index=True)

@@ -1,4 +1,4 @@
-"""Accounts that are in use have an owner, who is told whenever somebody else opens a way into one."""
+"""Notifies the owner of an account that is in use whenever somebody else changes access to it."""
 
 from __future__ import annotations
 
@@ -20,36 +20,38 @@ from workflows.organization.safeguards.two_person_rule import guard
 
 
 def owners_among(session: Session, persons: Collection[str]) -> set[str]:
-    """Return those of some people who have begun to use an account; closing it for a while changes nothing of that."""
+    """Return the given people who have started to use an account, even if it is currently closed."""
     return set(session.scalars(select(Account.person_id).where(Account.person_id.in_(persons), Account.has_begun)))
 
 
 def tell_owners(uow: UnitOfWork, persons: Collection[str], what: WayIn, *, by: str, reason: str = "") -> None:
-    """Keep who has done what with accounts, and tell their owners at once."""
+    """Log an action on these people's accounts, and notify the owners immediately."""
     keep_acts(uow, persons, what, by=by, reason=reason)
-    who, approver = ("" if one == SYSTEM.id else one for one in (by, approver_of(uow.session) or uow.actor.id))
-    facts = {"what": str(what), "by": who, "approved_by": approver, "as": "concerned", "reason": reason}
+    actor_id, approver = (
+        "" if person_id == SYSTEM.id else person_id for person_id in (by, approver_of(uow.session) or uow.actor.id)
+    )
+    facts = {"what": str(what), "by": actor_id, "approved_by": approver, "as": "concerned", "reason": reason}
     notices = [
-        Notice(person_id=one, kind=MessageKind.WAY_IN, key=f"way-in:{uuid.uuid4().hex}", facts=facts, urgent=True)
-        for one in sorted(set(persons) - {by})
+        Notice(person_id=person_id, kind=MessageKind.WAY_IN, key=f"way-in:{uuid.uuid4().hex}", facts=facts, urgent=True)
+        for person_id in sorted(set(persons) - {by})
     ]
     notify(uow.session, notices, now=uow.now)
 
 
 def note_act(uow: UnitOfWork, account: Account, what: WayIn, *, by: str, reason: str) -> None:
-    """Keep what was done with an account, and tell its owner where it has one."""
+    """Log an action on an account, and notify its owner if the account is in use."""
     (tell_owners if account.has_begun else keep_acts)(uow, [account.person_id], what, by=by, reason=reason)
 
 
 def note_addresses(uow: UnitOfWork, persons: Collection[str], *, by: str) -> None:
-    """Keep who has changed the addresses of people, also of those who have no account yet, and tell owners."""
+    """Log who changed these people's email addresses, even if they have no account, and notify account owners."""
     owners = owners_among(uow.session, persons)
     tell_owners(uow, owners, WayIn.ADDRESS, by=by)
     keep_acts(uow, set(persons) - owners, Deed.READDRESSED, by=by)
 
 
 def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str, demo: bool = False) -> None:
-    """Close an account, which ends its sessions, or open it again; what is so already leaves no record."""
+    """Close an account and end its sessions, or reopen it. Nothing is logged if it is already in that state."""
     guard(uow.session, uow.actor, "dismiss" if closed else "account_access")
     uow.session.refresh(account, ["disabled_at"], with_for_update=True)
     if closed == (account.disabled_at is not None):

@@ -1,6 +1,6 @@
-"""Whoever changes what protects an account proves again who they are, when the last time is more than minutes ago.
+"""Makes users confirm their identity before a security change, unless they did so in the last few minutes.
 
-The act that was asked for waits in the page that asks, and is carried out with the proof.
+The confirmation page holds the submitted form, and sends it again together with the password or code.
 """
 
 from __future__ import annotations
@@ -31,25 +31,28 @@ View = TypeVar("View", bound=Callable[..., Any])
 
 
 def confirmed(view: View) -> View:
-    """Guard a view: whoever has not proved lately who they are is asked first, then it opens or is done."""
+    """Decorate a view so that users who have not confirmed their identity recently are asked to do so first."""
 
     @wraps(view)
-    def guarded(*arguments: Any, **named: Any) -> Any:
+    def guarded(*arguments: Any, **keywords: Any) -> Any:
         if current_user.confirmed:
-            return view(*arguments, **named)
+            return view(*arguments, **keywords)
         if request.method in {"GET", "HEAD"}:
             return redirect(url_for("own_password.confirm", next=_page()), code=303)
         if PROOF not in request.form:
             return confirm_page("", _page(), holds_act=True)
         if problem := prove(request.form[PROOF]):
             return confirm_page(problem, _page(), holds_act=True), 422
-        return view(*arguments, **named)
+        return view(*arguments, **keywords)
 
     return guarded  # type: ignore[return-value]  # the same signature
 
 
 def prove(typed: str) -> str:
-    """Let the session go on as confirmed where the code, or else the password, is right; returns what is wrong."""
+    """Check the code, or the password if there is no second factor, and mark the session as confirmed.
+
+    Return an error message, or an empty string on success.
+    """
     with reading() as read:
         has_factor = two_factor.find(read.session, current_user.account_id) is not None
     if not typed:
@@ -60,33 +63,33 @@ def prove(typed: str) -> str:
     return problem
 
 
-def confirm_page(problem: str, wanted: str, *, holds_act: bool = False) -> str:
-    """Ask somebody to prove who they are.
+def confirm_page(problem: str, next_url: str, *, holds_act: bool = False) -> str:
+    """Render the page that asks the user to confirm their identity.
 
     Args:
-        problem: What was wrong with the proof before.
-        wanted: The page to which they come, or go back.
-        holds_act: Whether the form that was sent waits here, and is sent again with the proof.
+        problem: The error message for the previous attempt.
+        next_url: The page to go to afterwards.
+        holds_act: Whether the page holds the submitted form and sends it again with the password or code.
     """
     with reading() as read:
         has_factor = two_factor.find(read.session, current_user.account_id) is not None
-        tied = {one.issuer for one in identities.of_account(read.session, current_user.account_id)}
-    providers = [each for each in composition().settings.sign_in_providers if each.issuer in tied]
+        linked_issuers = {identity.issuer for identity in identities.of_account(read.session, current_user.account_id)}
+    providers = [provider for provider in composition().settings.sign_in_providers if provider.issuer in linked_issuers]
     return render_template(
         "accounts/confirm.html",
         problem=problem,
         has_factor=has_factor,
         has_password=has_password(),
         providers=[] if has_factor else providers,
-        wanted=wanted,
+        wanted=next_url,
         act=request.full_path.rstrip("?") if holds_act else "",
-        kept=[one for one in request.form.items(multi=True) if one[0] not in CARRIED] if holds_act else (),
+        kept=[field for field in request.form.items(multi=True) if field[0] not in CARRIED] if holds_act else (),
         proof=PROOF if holds_act else "code" if has_factor else "password",
     )
 
 
 def has_password() -> bool:
-    """Tell whether the signed-in person has a password that opens something."""
+    """Return whether the signed-in user has a password with which they may sign in."""
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
         stored = account.password_hash if account is not None else None
@@ -94,9 +97,9 @@ def has_password() -> bool:
 
 
 def check(*, password: str, code: str = "") -> str:
-    """Check what the signed-in person types to prove who they are; returns what is wrong with it, else nothing.
+    """Check the signed-in user's password or code, and return an error message or an empty string.
 
-    With a second factor its code counts, without one the password; both are counted against guessing.
+    If a two-factor code is given, it is checked instead of the password. Both count towards the lockout.
     """
     person = current_user
     buckets = lockout.confirm_buckets(person.account_id, settings=composition().settings)
@@ -114,7 +117,7 @@ def check(*, password: str, code: str = "") -> str:
 
 
 def wait_words(wait: dt.timedelta) -> str:
-    """Say that there were too many attempts, and how long the next one has to wait."""
+    """Return the message that there were too many attempts, with the time to wait."""
     return str(
         ngettext(
             "There were too many attempts. Try again in %(num)d minute.",
@@ -125,7 +128,7 @@ def wait_words(wait: dt.timedelta) -> str:
 
 
 def is_present_password(password: str) -> bool:
-    """Tell whether the signed-in person has this password; who may ask that by guessing has to count it."""
+    """Return whether this is the signed-in user's password. Callers must count attempts that could be guesses."""
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
         stored = account.password_hash if account is not None else None
@@ -134,17 +137,17 @@ def is_present_password(password: str) -> bool:
 
 
 def renew_confirmed() -> str:
-    """Note in the database that the person has proved who they are; returns the session's new token."""
+    """Record that the user has confirmed their identity, and return the session's new token."""
     session_id = current_user.session_id
 
-    def act(uow: UnitOfWork) -> str:
+    def renew_session(uow: UnitOfWork) -> str:
         return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
 
-    return transact(act)
+    return transact(renew_session)
 
 
 def _page() -> str:
-    """Return the page on which the person is: the one asked for, or the one that sent the form."""
+    """Return the user's current page: the requested one, or the one that sent the form."""
     if request.method == "GET":
         return request.full_path.rstrip("?")
     return own_page(sent_from(), url_for("own_sessions.show"))

@@ -1,4 +1,4 @@
-"""What happened to accounts, one line an event: who by opaque ids, from where by a keyed hash, never what was typed."""
+"""Logs security events. People appear as opaque ids and IP addresses as keyed hashes. Typed text is never logged."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ _SHOWN: Final = 16
 
 
 def note(event: str, **facts: Any) -> None:
-    """Write an event; `source` tells lines from one address apart from others without naming it."""
+    """Log an event. Its `source` distinguishes IP addresses without revealing them."""
     log.info(event, source=_source(), **facts)
 
 
 def warn(event: str, **facts: Any) -> None:
-    """Write an event that somebody may want to look at."""
+    """Log an event that may need attention."""
     log.warning(event, source=_source(), **facts)
 
 

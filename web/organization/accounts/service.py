@@ -1,4 +1,4 @@
-"""Accounts: create, find, list, change the password, disable, enable; every verb takes the session and the moment."""
+"""Creates, finds, lists, closes and reopens accounts, and changes their passwords."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from workflows.organization.search_index import typed_words
 
 _LONGEST_LOGIN = 100
 AS_NUMBER = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789", " ")
-"""Makes the number of an account, as it is printed or spoken, what is stored."""
+"""Converts a printed or spoken account number to its stored form."""
 
 
 def clean_login(text: str) -> str:
     """Return an account name as it is stored."""
-    return "".join(sign for sign in text if sign.isprintable()).strip().lower()[:_LONGEST_LOGIN]
+    return "".join(character for character in text if character.isprintable()).strip().lower()[:_LONGEST_LOGIN]
 
 
 def create_account(
@@ -37,7 +37,7 @@ def create_account(
     now: dt.datetime,
     must_choose: bool = False,
 ) -> Account:
-    """Create the account of a person, who chooses another password first where somebody else has set this one."""
+    """Create a person's account. With `must_choose`, they must replace the password that somebody else set."""
     account = Account(
         person_id=person_id,
         login=clean_login(login),
@@ -59,9 +59,9 @@ def change_password(
     keeping: int | None = None,
     must_choose: bool = False,
 ) -> None:
-    """Store a new password and end all links and sessions of the account, except the one in which it was changed.
+    """Store a new password, and end the account's links and all its sessions except `keeping`.
 
-    Where somebody else has set it, the person chooses another one at the next sign-in.
+    Pass `must_choose` if somebody else set the password, so that the owner replaces it at the next sign-in.
     """
     account.password_hash, account.must_choose = password_hash, must_choose
     end_links(session, [account.id], now=now)
@@ -69,19 +69,19 @@ def change_password(
 
 
 def disable_account(session: Session, account: Account, *, now: dt.datetime) -> None:
-    """Take away the right to sign in and end all sessions."""
+    """Close an account and end all its sessions."""
     account.disabled_at = now
     shut_out(session, account.person_id)
     end_all_sessions(session, account.id, EndReason.DISABLED, now=now)
 
 
 def enable_account(account: Account) -> None:
-    """Give the right to sign in back."""
+    """Reopen a closed account."""
     account.disabled_at = None
 
 
 def reset_second_factor(session: Session, account: Account, *, now: dt.datetime) -> bool:
-    """Forget the second factor of an account and end all its sessions; tells whether there was one."""
+    """Remove an account's second factor and end all its sessions. Return whether it had a second factor."""
     if not two_factor.remove(session, account.id):
         return False
     end_all_sessions(session, account.id, EndReason.FACTOR_CHANGED, now=now)
@@ -89,26 +89,28 @@ def reset_second_factor(session: Session, account: Account, *, now: dt.datetime)
 
 
 def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -> Sequence[Account]:
-    """Return accounts by the names of their people, closed ones too, a page at a time.
+    """Return a page of accounts, including closed ones, ordered by their owners' names.
 
     Args:
-        session: Where.
-        after: The account name of the last one on the page before.
-        limit: How many at most.
-        text: Only those whose account name begins so, or whose people have these words of name, position or office.
+        session: The database session.
+        after: The sign-in name of the last account on the previous page.
+        limit: The maximum number of accounts to return.
+        text: Search text. It matches the start of a sign-in name, or the owner's name, position or office.
     """
-    place = Person.name_order, Person.id
-    query = select(Account).join(Person, Person.id == Account.person_id).order_by(*place).limit(limit)
-    last = select(*place).join(Account, Account.person_id == Person.id).where(Account.login == after)
-    if after and (before := session.execute(last).first()) is not None:
-        query = query.where(tuple_(*place) > tuple_(*before))
+    sort_columns = Person.name_order, Person.id
+    query = select(Account).join(Person, Person.id == Account.person_id).order_by(*sort_columns).limit(limit)
+    cursor_query = select(*sort_columns).join(Account, Account.person_id == Person.id).where(Account.login == after)
+    if after and (cursor := session.execute(cursor_query).first()) is not None:
+        query = query.where(tuple_(*sort_columns) > tuple_(*cursor))
     if login := clean_login(text):
         words = typed_words(text)
-        kept = kept_with(words, tuple(role_names(session).roles.values()))
-        has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), kept))
-        begins = (login, login.translate(AS_NUMBER))
-        named = or_(*(and_(Account.login >= each, Account.login < each + "\U0010ffff") for each in sorted(set(begins))))
-        query = query.where(or_(named, has_words) if words else named)
+        index_matches = kept_with(words, tuple(role_names(session).roles.values()))
+        has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), index_matches))
+        prefixes = (login, login.translate(AS_NUMBER))
+        login_matches = or_(
+            *(and_(Account.login >= prefix, Account.login < prefix + "\U0010ffff") for prefix in sorted(set(prefixes)))
+        )
+        query = query.where(or_(login_matches, has_words) if words else login_matches)
     return session.scalars(query).all()
 
 

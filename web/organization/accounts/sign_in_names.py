@@ -1,8 +1,8 @@
-"""Under which name somebody signs in: the e-mail address of the register where it is theirs alone, else a short number.
+"""Decides a person's sign-in name: their email address if nobody shares it, or else a short number.
 
-A name of an account is a number that can be told over the telephone, or what the command `users add` gave it. Offices
-often share one address (saraban@…): then the name of the account decides. Only whoever signed in while the address was
-theirs alone goes on with it, whatever the record of somebody else says later.
+An account's name is a number that is easy to read out by telephone, or the name that the command `users add` gave it.
+Offices often share one address (saraban@…), and their staff then use the account's name. A person who signed in while
+an address was theirs alone can keep using it, even if somebody else gets it later.
 """
 
 from __future__ import annotations
@@ -21,92 +21,92 @@ from web.organization.accounts.models import Account, are_open
 from web.organization.accounts.service import AS_NUMBER, clean_login
 from workflows.organization.models import Person
 
-_FEWEST, _MOST = 100_000, 999_999  # no zero in front, which spreadsheets take away
+_FEWEST, _MOST = 100_000, 999_999  # no leading zero, because spreadsheets remove it
 _NUMBER: Final = re.compile(r"[0-9]{6}")
 
 
 def find_account(session: Session, typed: str, *, now: dt.datetime) -> Account | None:
-    """Return the account that somebody means, open or not, None if there is none.
+    """Return the account, open or closed, that a typed name or email address identifies, or None.
 
-    An address that several people share means none of them, except whoever had it alone before.
+    A shared address identifies nobody, except a person who used it before it was shared.
     """
-    found = find_accounts(session, typed, now=now, limit=2)
-    return found[0] if len(found) == 1 else None
+    accounts = find_accounts(session, typed, now=now, limit=2)
+    return accounts[0] if len(accounts) == 1 else None
 
 
 def find_accounts(session: Session, typed: str, *, now: dt.datetime, limit: int) -> Sequence[Account]:
-    """Return the account of a name, else those of the people who have an address; a closed one only if it is alone.
+    """Return the account with a name, or else the accounts of the people with an email address.
 
-    Case, blanks and Thai digits do not matter.
+    A closed account is returned for an address only if no open one has it. Case, spaces and Thai digits do not matter.
     """
     as_stored = clean_login(typed)
-    squeezed = as_stored.translate(AS_NUMBER)
-    number = squeezed.replace("-", "")
-    named = [as_stored, squeezed, number if _NUMBER.fullmatch(number) else squeezed]
-    by_name = select(Account.id).where(Account.login.in_(named))
+    compact = as_stored.translate(AS_NUMBER)
+    number = compact.replace("-", "")
+    login_variants = [as_stored, compact, number if _NUMBER.fullmatch(number) else compact]
+    by_name = select(Account.id).where(Account.login.in_(login_variants))
     by_address = select(Account.id).join(Person, Person.id == Account.person_id)
-    found = union_all(by_name, by_address.where(Person.email == squeezed, is_there(now)))
-    query = select(Account).where(Account.id.in_(found))
-    had_alone = func.coalesce(Account.address_mark, "") == _mark_of(squeezed)
+    matching_ids = union_all(by_name, by_address.where(Person.email == compact, is_there(now)))
+    query = select(Account).where(Account.id.in_(matching_ids))
+    has_reserved_address = func.coalesce(Account.address_mark, "") == _mark_of(compact)
     order = (
         (Account.login == as_stored).desc(),
-        Account.login.in_(named).desc(),
+        Account.login.in_(login_variants).desc(),
         are_open(now).desc(),
-        had_alone.desc(),
+        has_reserved_address.desc(),
     )
     accounts = session.scalars(query.order_by(*order, Account.id).limit(limit)).all()
-    there = [account for account in accounts if account.is_open(now)]
-    if accounts and accounts[0].login in named:
+    open_accounts = [account for account in accounts if account.is_open(now)]
+    if accounts and accounts[0].login in login_variants:
         return accounts[:1]
-    if there and there[0].address_mark == _mark_of(squeezed):
-        return there[:1]
-    return there or accounts[:1]
+    if open_accounts and open_accounts[0].address_mark == _mark_of(compact):
+        return open_accounts[:1]
+    return open_accounts or accounts[:1]
 
 
 def names_of(session: Session, accounts: Collection[Account], *, now: dt.datetime) -> Mapping[int, str]:
-    """Return what to tell people as the name under which they sign in, by the number of the account."""
+    """Return the sign-in name to show to each account's owner, by account id."""
     persons = {account.person_id for account in accounts}
-    own = {email for email in session.scalars(select(Person.email).where(Person.id.in_(persons))) if email}
+    emails = {email for email in session.scalars(select(Person.email).where(Person.id.in_(persons))) if email}
     holders: dict[str, set[str]] = {}
-    first: dict[str, str] = {}
-    at_the_address = (
+    reserved_by: dict[str, str] = {}
+    with_same_email = (
         select(Person.email, Person.id, Account.address_mark)
         .outerjoin(Account, and_(Account.person_id == Person.id, are_open(now)))
-        .where(Person.email.in_(own), is_there(now))
+        .where(Person.email.in_(emails), is_there(now))
         .order_by(Account.id.desc())
     )
-    for email, person, mark in session.execute(at_the_address):
+    for email, person, address_hash in session.execute(with_same_email):
         address = str(email)
         holders.setdefault(address, set()).add(person)
-        if mark == _mark_of(address):
-            first[address] = person
-    named_so = select(Account.login, Account.person_id).where(Account.login.in_(own))
-    for address, person in session.execute(named_so):
+        if address_hash == _mark_of(address):
+            reserved_by[address] = person
+    logins_like_emails = select(Account.login, Account.person_id).where(Account.login.in_(emails))
+    for address, person in session.execute(logins_like_emails):
         holders.setdefault(address, set()).add(person)
-        first[address] = person
-    told = {
-        first.get(address, next(iter(people))): address
+        reserved_by[address] = person
+    address_by_person = {
+        reserved_by.get(address, next(iter(people))): address
         for address, people in holders.items()
-        if address in first or len(people) == 1
+        if address in reserved_by or len(people) == 1
     }
-    return {account.id: told.get(account.person_id, spoken(account.login)) for account in accounts}
+    return {account.id: address_by_person.get(account.person_id, spoken(account.login)) for account in accounts}
 
 
 def keep_address(session: Session, account: Account, *, now: dt.datetime) -> None:
-    """Let the address that leads to somebody alone go on doing so, when others get the same one later."""
+    """Reserve an email address that identifies only this account, so that it still does if it is shared later."""
     address = address_of_person(session, account.person_id)
-    mark = _mark_of(address)
-    if address and account.address_mark != mark and find_account(session, address, now=now) is account:
-        account.address_mark = mark
+    address_hash = _mark_of(address)
+    if address and account.address_mark != address_hash and find_account(session, address, now=now) is account:
+        account.address_mark = address_hash
 
 
 def address_of_person(session: Session, person_id: str) -> str:
-    """Return the e-mail address that the register has of a person, empty where there is none."""
+    """Return a person's email address from the register, or an empty string."""
     return session.scalar(select(Person.email).where(Person.id == person_id)) or ""
 
 
 def new_names(session: Session, count: int) -> Sequence[str]:
-    """Return numbers that nobody has as a name."""
+    """Return random six-digit numbers that no account has as its name."""
     names: dict[str, None] = {}
     while len(names) < count:
         drawn = {str(_FEWEST + secrets.randbelow(_MOST - _FEWEST + 1)) for _ in range(count - len(names))}
@@ -116,7 +116,7 @@ def new_names(session: Session, count: int) -> Sequence[str]:
 
 
 def spoken(login: str) -> str:
-    """Return the name of an account as it is told: a number in two groups of three."""
+    """Return an account's name for display. A number is split into two groups of three digits."""
     return f"{login[:3]} {login[3:]}" if _NUMBER.fullmatch(login) else login
 
 

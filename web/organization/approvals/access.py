@@ -24,9 +24,9 @@ from web.core.permissions.access_terms import (
 _READERS: Final = PROVINCE | OVERSEERS
 
 
-def _lines(who: frozenset[str]) -> tuple[Line, ...]:
-    """Return the answers about a request that a colleague in the own province has made."""
-    known = Line(Thing.KNOWN, {Answer.YES: who, Answer.FORBIDDEN: _READERS - who}, Answer.UNKNOWN)
+def _lines(allowed: frozenset[str]) -> tuple[Line, ...]:
+    """Return the expected responses for a request that a colleague in the user's own province has made."""
+    known = Line(Thing.KNOWN, {Answer.YES: allowed, Answer.FORBIDDEN: _READERS - allowed}, Answer.UNKNOWN)
     return (known, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 

@@ -23,7 +23,7 @@ class Description:
     effect: str  # one sentence on what confirming does
     result_url: str = ""  # where the result can be seen
     form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
-    warnings: Sequence[Concern] = ()  # such as those of the task that it completes
+    warnings: Sequence[Concern] = ()  # for example, the warnings of the task that the command completes
     entries: Sequence[str] = ()  # the label of each entry that another system submitted
 
 

@@ -44,8 +44,8 @@ def send_for_confirmation(form: Form, build: Callable[[], Command]) -> Response 
 
     Call it outside `reading()`. It returns None if the view has to show the form, which then holds any refusal.
     """
-    sent = form.attempt(lambda: _send(form, build))
-    return sent.result if sent else None
+    attempt = form.attempt(lambda: _send(form, build))
+    return attempt.result if attempt else None
 
 
 def _send(form: Form, build: Callable[[], Command]) -> Response | None:
@@ -55,12 +55,12 @@ def _send(form: Form, build: Callable[[], Command]) -> Response | None:
 
     def submit_prepared(uow: UnitOfWork) -> tuple[Command, int, str]:
         command = prepared(uow)
-        sent = submit(uow, command)
-        return command, sent.id, sent.state
+        approval_request = submit(uow, command)
+        return command, approval_request.id, approval_request.state
 
     try:
-        with suppress(ConcurrentUpdate), trying() as trial:
-            rehearse(trial, prepared(trial))
+        with suppress(ConcurrentUpdate), trying() as trial_run:
+            rehearse(trial_run, prepared(trial_run))
         command, number, state = transact(submit_prepared)
     except DomainError as error:
         show_refusal(form, error)
@@ -76,7 +76,7 @@ def _send(form: Form, build: Callable[[], Command]) -> Response | None:
 
 
 def show_refusal(form: Form, error: DomainError) -> None:
-    """Show an error of the domain at the field that it names, in the words that a task's page uses for it."""
+    """Show a domain error at the field that it names, with the message that a task's page uses for it."""
     keys = {file.key for file in form.files}
     keys |= {control.field.key for control in form.bound.walk() if control.field.has_value and not control.hidden}
     if key := next((key for key in fields_of(error) if key in keys), ""):

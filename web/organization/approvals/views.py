@@ -34,12 +34,12 @@ blueprint.add_app_template_test(queries.is_from_system, "from_system")
 def index() -> str:
     """List the requests that the signed-in person may read."""
     with reading() as read:
-        found = queries.readable(read.session, current_user.actor.groups, before=int_cursor("before"))
+        page = queries.readable(read.session, current_user.actor.groups, before=int_cursor("before"))
         return render_template(
             "approvals/index.html",
-            found=found,
-            names=directory().names_then(read.session, {one.asked_by for one in found}),
-            pagination=CursorPage("before", found[-1].id if len(found) == queries.PAGE else None),
+            found=page,
+            names=directory().names_then(read.session, {approval_request.asked_by for approval_request in page}),
+            pagination=CursorPage("before", page[-1].id if len(page) == queries.PAGE else None),
         )
 
 
@@ -56,7 +56,7 @@ def download(number: int, file_id: int) -> Response:
     """Send an attachment. With `show=1`, a PDF opens in the browser."""
     with reading() as read:
         files = queries.files_of(read.session, _readable(read, number))
-    file = next((one for one in files if one.id == file_id), None) or abort(404)
+    file = next((attachment for attachment in files if attachment.id == file_id), None) or abort(404)
     opened = open_stored(file)
     if opened is None:
         return not_as_hashed(file.sha256)
@@ -68,8 +68,8 @@ def download(number: int, file_id: int) -> Response:
 def confirm(number: int) -> Response | tuple[str, int]:
     """Confirm a request, and go to its result."""
     with reading() as read:
-        asked = _readable(read, number)
-        if not queries.may_confirm(read.session, asked, current_user.actor, read.now):
+        approval_request = _readable(read, number)
+        if not queries.may_confirm(read.session, approval_request, current_user.actor, read.now):
             abort(403)
     try:
         transact(lambda uow: requests.confirm(uow, number, seen=request.form.get("seen")))
@@ -78,14 +78,16 @@ def confirm(number: int) -> Response | tuple[str, int]:
     except requests.ReplacedValuesChanged as error:
         return _page(number, conflict=str(ERROR_MESSAGES[error.code])), 409
     except NotAuthorized:
-        if queries.is_from_system(asked):
+        if queries.is_from_system(approval_request):
             return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
         return _page(number, problem=_("The person who entered it no longer has the permission to do so.")), 409
     except DomainError as error:
         return _page(number, problem=" ".join(MARK_REFUSAL.get()(error, None))), 409
     flash(_("You have confirmed the record."), "done")
     with reading() as read:
-        return redirect(describe(read, command_of(asked)).result_url or url_for(".show", number=number), code=303)
+        return redirect(
+            describe(read, command_of(approval_request)).result_url or url_for(".show", number=number), code=303
+        )
 
 
 @blueprint.post("/<int:number>/refuse")
@@ -101,7 +103,7 @@ def refuse(number: int) -> Response:
 @blueprint.post("/<int:number>/withdraw")
 @signed_in
 def withdraw(number: int) -> Response:
-    """Withdraw one's own request."""
+    """Withdraw a request that the signed-in user made."""
     with reading() as read:
         _readable(read, number)
     transact(lambda uow: requests.withdraw(uow, number))
@@ -109,33 +111,39 @@ def withdraw(number: int) -> Response:
 
 
 def _readable(read: Reading, number: int) -> ApprovalRequest:
-    found = queries.get_request(read.session, number)
-    return found if queries.may_read(current_user.actor.groups, found.unit) else abort(404)
+    approval_request = queries.get_request(read.session, number)
+    return approval_request if queries.may_read(current_user.actor.groups, approval_request.unit) else abort(404)
 
 
 def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
     with reading() as read:
-        asked = _readable(read, number)
-        waits = asked.state == RequestState.WAITING
+        approval_request = _readable(read, number)
+        waits = approval_request.state == RequestState.WAITING
         confirmers = (
-            sorted(can_sign_in(read.session, queries.confirmers(read.session, asked, read.now))) if waits else []
+            sorted(can_sign_in(read.session, queries.confirmers(read.session, approval_request, read.now)))
+            if waits
+            else []
         )
-        command = command_of(asked)
+        command = command_of(approval_request)
         # The version is read first, so that it is never newer than the values on the page.
         version = requests.version_of(read, command) if waits else ""
         return render_template(
             "approvals/show.html",
-            asked=asked,
-            heading=HEADINGS[asked.kind],
+            asked=approval_request,
+            heading=HEADINGS[approval_request.kind],
             description=describe(read, command),
             version=version,
-            files=queries.files_of(read.session, asked),
-            names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or "", *confirmers}),
+            files=queries.files_of(read.session, approval_request),
+            names=directory().names_then(
+                read.session, {approval_request.asked_by, approval_request.answered_by or "", *confirmers}
+            ),
             confirmers=confirmers,
-            from_system=queries.is_from_system(asked),
-            corrected=corrected_entries(read.session, asked) if waits and queries.is_from_system(asked) else [],
-            is_own=asked.asked_by == current_user.person_id,
-            may_confirm=waits and queries.may_confirm(read.session, asked, current_user.actor, read.now),
+            from_system=queries.is_from_system(approval_request),
+            corrected=corrected_entries(read.session, approval_request)
+            if waits and queries.is_from_system(approval_request)
+            else [],
+            is_own=approval_request.asked_by == current_user.person_id,
+            may_confirm=waits and queries.may_confirm(read.session, approval_request, current_user.actor, read.now),
             problem=problem,
             conflict=conflict,
             now=read.now,

@@ -1,4 +1,4 @@
-"""Who holds which position, who acts in it by order, and who does the work of somebody who is away."""
+"""The pages for appointments, acting orders and absences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What others have done in somebody's positions: as substitutes, and by orders."""
+"""Lists the work that others have done in a person's positions, as substitutes or under acting orders."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 
 @dataclass(frozen=True, slots=True)
 class DoneStep:
-    """One step with who did it and its plan; `papers` are edition, letter and order, as far as it has them."""
+    """A completed step, with who did it and its plan. `papers` names its edition, official letter and order, if any."""
 
     step: DoneByOrder
     who: str
     subject: Subject | None
     papers: Sequence[str]
-    opens: bool  # its task, for the reader
+    opens: bool  # whether the reader may open the step's task
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,20 +50,25 @@ class DoneMeanwhile:
 def done_meanwhile(
     read: Reading, person: str, absences: Sequence[Absence], orders: Sequence[ActingOrder]
 ) -> list[DoneMeanwhile]:
-    """Return by position what was done for its holder; that nothing was, where these absences or orders have begun."""
-    written = [*orders, *orders_of(read.session, [one.id for one in absences])]
-    ordered = {one.position for one in written if one.valid_from <= read.now and one.valid_to != one.valid_from}
+    """Return the steps that others did for a person, grouped by position.
+
+    A position without any steps is included if one of these absences or orders has begun for it.
+    """
+    all_orders = [*orders, *orders_of(read.session, [absence.id for absence in absences])]
+    covered_positions = {
+        order.position for order in all_orders if order.valid_from <= read.now and order.valid_to != order.valid_from
+    }
     terms = terms_of(read.session, person)[0]
-    held = {one.position: one for one in terms if one.valid_from <= read.now < (one.valid_to or _NEVER)}
-    titles = directory().group_titles(read.session, held)
-    found = []
+    appointments = {term.position: term for term in terms if term.valid_from <= read.now < (term.valid_to or _NEVER)}
+    titles = directory().group_titles(read.session, appointments)
+    activities = []
     for position, title in sorted(titles.items()):
-        steps = done_by_order(read.session, position, limit=SHOWN + 1, skip=0, holder=held[position])
-        if not steps and position not in ordered:
+        steps = done_by_order(read.session, position, limit=SHOWN + 1, skip=0, holder=appointments[position])
+        if not steps and position not in covered_positions:
             continue
         names = directory().names_then(read.session, [step.actor for step in steps])
         subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps}))
-        told = [
+        done_steps = [
             DoneStep(
                 step,
                 names.at(step.actor, step.at),
@@ -73,17 +78,17 @@ def done_meanwhile(
             )
             for step in steps[:SHOWN]
         ]
-        found.append(DoneMeanwhile(position, title, told, len(steps) > SHOWN))
-    return found
+        activities.append(DoneMeanwhile(position, title, done_steps, len(steps) > SHOWN))
+    return activities
 
 
 def _papers(read: Reading, step: DoneByOrder) -> list[str]:
     task, order = read.tasks.get(step.task_id), split_capacity(step.capacity)[1]
-    said = []
+    references = []
     if edition := editions_before(read.session, task).get(step.business_key):
-        said.append(_("Edition %(number)s", number=edition))
+        references.append(_("Edition %(number)s", number=edition))
     if letter := letter_of(read, task):
-        said.append(_("letter no. %(number)s", number=letter))
+        references.append(_("letter no. %(number)s", number=letter))
     if order is not None:
-        said.append(order_in_words(read.session.get_one(ActingOrder, order)))
-    return said
+        references.append(order_in_words(read.session.get_one(ActingOrder, order)))
+    return references

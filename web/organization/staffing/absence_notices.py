@@ -1,4 +1,4 @@
-"""What somebody is told of their own absence: who acts for them, and that something was done in their place."""
+"""The notices about a user's own absence: who substitutes for them, and whether work was done in their place."""
 
 from __future__ import annotations
 
@@ -21,32 +21,34 @@ _LATELY: Final = dt.timedelta(days=14)
 
 @dataclass(frozen=True, slots=True)
 class Absent:
-    """An absence that lasts, or has lately ended."""
+    """The notice about a current or recently ended absence."""
 
-    who_acts: str  # empty once it is over
-    has_done: bool  # somebody has finished a task in their place
+    who_acts: str  # empty once the absence is over
+    has_done: bool  # whether somebody completed a task in the person's place
 
 
 def absent(read: Reading, person: str) -> Absent | None:
-    """Return it of somebody who is away, or is lately back and has something to read."""
-    mine = lately(absences_of(read.session, person), read.now)
-    if not mine:
+    """Return the notice for a person who is absent, or who recently returned and had work done for them."""
+    absences = lately(absences_of(read.session, person), read.now)
+    if not absences:
         return None
-    since = min(one.valid_from for one in mine)
-    last = (done_by_order(read.session, held, limit=1, skip=0) for held in held_by(read.session, person, read.now))
-    has_done = any(step.at >= since for steps in last for step in steps)
-    lasts = next((one for one in mine if one.valid_to is None or one.valid_to > read.now), None)
-    return Absent(substitute_words(read, lasts) if lasts else "", has_done) if lasts or has_done else None
+    since = min(absence.valid_from for absence in absences)
+    latest_steps = (
+        done_by_order(read.session, position, limit=1, skip=0) for position in held_by(read.session, person, read.now)
+    )
+    has_done = any(step.at >= since for steps in latest_steps for step in steps)
+    current = next((absence for absence in absences if absence.valid_to is None or absence.valid_to > read.now), None)
+    return Absent(substitute_words(read, current) if current else "", has_done) if current or has_done else None
 
 
 def lately(absences: Sequence[Absence], now: dt.datetime) -> list[Absence]:
-    """Return the absences that have begun, and last or have ended a short time ago."""
-    return [one for one in absences if one.valid_from <= now and (one.valid_to or now) > now - _LATELY]
+    """Return the absences that are in progress or ended recently."""
+    return [absence for absence in absences if absence.valid_from <= now and (absence.valid_to or now) > now - _LATELY]
 
 
 def substitute_words(read: Reading, absence: Absence) -> str:
-    """Return who acts in an absence, as what, when and by which order."""
+    """Describe who substitutes during an absence, in which capacity, when and under which order."""
     if orders := orders_of(read.session, [absence.id]):
-        return " ".join(who_acts(read, one) for one in orders)
-    who = directory().names_of(read.session, [absence.substitute_id])[absence.substitute_id]
-    return str(_("%(who)s is your substitute: %(time)s.", who=who, time=period(absence.valid_from, absence.valid_to)))
+        return " ".join(who_acts(read, order) for order in orders)
+    name = directory().names_of(read.session, [absence.substitute_id])[absence.substitute_id]
+    return str(_("%(who)s is your substitute: %(time)s.", who=name, time=period(absence.valid_from, absence.valid_to)))

@@ -1,4 +1,4 @@
-"""Away from the office: who does one's work from when to when, and coming back earlier."""
+"""The page on which users record an absence with a substitute, or return early."""
 
 from __future__ import annotations
 
@@ -110,54 +110,56 @@ class AbsenceForm(Form):
 
     @override
     def people(self, read: Reading, /) -> People:
-        me = current_user.person_id
-        return holders_of(read, able_from_now_on(read.session, self.held, read.now, without=[me]), without=[me])
+        person_id = current_user.person_id
+        return holders_of(
+            read, able_from_now_on(read.session, self.held, read.now, without=[person_id]), without=[person_id]
+        )
 
     @override
     def show_refusal(self, error: DomainError) -> None:
         if not isinstance(error, AbsenceRefused | OrderRefused | PeriodRefused):
             super().show_refusal(error)
             return
-        why = str(error.facts.get("why", "period" if isinstance(error, PeriodRefused) else "substitute"))
-        words = {"beyond": beyond_words, "taken": in_place_words}.get(why)
-        self.add_error(_FIELDS.get(why, "substitute"), words(error) if words else _refusal(why))
+        reason = str(error.facts.get("why", "period" if isinstance(error, PeriodRefused) else "substitute"))
+        describe = {"beyond": beyond_words, "taken": in_place_words}.get(reason)
+        self.add_error(_FIELDS.get(reason, "substitute"), describe(error) if describe else _refusal(reason))
 
 
 @blueprint.get("/away")
 @signed_in
 def away() -> str:
-    """Show when one is away and who does the work then, with the form for another absence."""
+    """Show the user's absences and substitutes, with the form for a new absence."""
     with reading() as read:
-        old = _replaced(read) or _asked(read, "gap")
-        if old is None:
+        previous = _replaced(read) or _asked(read, "gap")
+        if previous is None:
             return _page(read, AbsenceForm(read))
-        gap = uncovered(read.session, old, read.now) if "gap" in request.args else None
-        start, end = gap or (old.valid_from, old.valid_to)
+        gap = uncovered(read.session, previous, read.now) if "gap" in request.args else None
+        start, end = gap or (previous.valid_from, previous.valid_to)
         if end is None or end <= read.now:
             return _page(read, AbsenceForm(read))
         days = {"start": bangkok_date(max(start, read.now)), "end": last_day(end)}
-        return _page(read, AbsenceForm(read, {**days, "reason": old.reason}))
+        return _page(read, AbsenceForm(read, {**days, "reason": previous.reason}))
 
 
 @blueprint.post("/away")
 @signed_in
 def go() -> str | tuple[str, int] | Response:
-    """Hand one's work over from a day to another."""
+    """Record an absence, and hand the user's work to the substitute for its period."""
     with reading() as read:
         form = AbsenceForm(read)
-    me = current_user.person_id
+    person_id = current_user.person_id
 
-    def act(uow: UnitOfWork) -> tuple[bool, str, list[str]]:
+    def save_absence(uow: UnitOfWork) -> tuple[bool, str, list[str]]:
         start = begins(form.start)
         if start <= uow.now < ends(form.start):
-            start = uow.now  # whoever came back this morning can go again
-        if (old := _replaced(uow)) is not None:
-            why = str(_("another substitute was named"))
-            until = min(max(start, uow.now), old.valid_to or start)
-            _end(uow, old, until, why)
+            start = uow.now  # Lets a user who returned earlier today leave again.
+        if (previous := _replaced(uow)) is not None:
+            end_reason = str(_("another substitute was named"))
+            until = min(max(start, uow.now), previous.valid_to or start)
+            _end(uow, previous, until, end_reason)
         absence = go_away(
             uow.session,
-            me,
+            person_id,
             form.substitute,
             start=start,
             end=ends(form.end),
@@ -169,53 +171,54 @@ def go() -> str | tuple[str, int] | Response:
         )
         for order in orders_of(uow.session, [absence.id]):
             tell_of_order(uow.session, order, now=uow.now)
-        first = max(start, uow.now)
-        warnings = barred_words(uow, held_by(uow.session, me, first), [absence.substitute_id])
-        if alone := left_alone(uow.session, absence, first):
-            titles = ", ".join(directory().group_titles(uow.session, alone).values())
+        cover_start = max(start, uow.now)
+        warnings = barred_words(uow, held_by(uow.session, person_id, cover_start), [absence.substitute_id])
+        if unstaffed := left_alone(uow.session, absence, cover_start):
+            titles = ", ".join(directory().group_titles(uow.session, unstaffed).values())
             warnings.append(
                 _("Nobody covers your work as %(positions)s, because your colleague is not eligible.", positions=titles)
             )
         return start <= uow.now, substitute_words(uow, absence), warnings
 
-    handed_over = form.submit(act)
+    handed_over = form.submit(save_absence)
     if not handed_over:
         with reading() as read:
             return _page(read, form), form.status
-    has_begun, who, warnings = handed_over.result
+    has_begun, substitute_text, warnings = handed_over.result
     saved = (
         _("Saved. Your tasks, reminders and rights transfer now and come back after the last day.")
         if has_begun
         else _("Saved. Your tasks, reminders and rights transfer on the first day and come back after the last.")
     )
-    flash(f"{saved} {who}", "done")
-    for said in warnings:
-        flash(said, "due")
+    flash(f"{saved} {substitute_text}", "done")
+    for warning in warnings:
+        flash(warning, "due")
     return redirect(url_for("staffing.away"), code=303)
 
 
 @blueprint.post("/away/<int:absence_id>/end")
 @signed_in
 def back(absence_id: int) -> Response:
-    """Come back earlier, or call an absence off."""
+    """End an absence early, or cancel it."""
 
-    def act(uow: UnitOfWork) -> bool:
-        session, now, me = uow.session, uow.now, current_user.person_id
-        mine = absences_of(session, me)
-        ending = next((one for one in mine if one.id == absence_id), None) or abort(404)
-        cut = [one for one in mine if cut_of(session, one) is not None]
-        if ending.valid_to is not None and ending.valid_to <= now and ending not in cut:
+    def record_return(uow: UnitOfWork) -> bool:
+        session, now, person_id = uow.session, uow.now, current_user.person_id
+        absences = absences_of(session, person_id)
+        ending = next((absence for absence in absences if absence.id == absence_id), None) or abort(404)
+        shortened = [absence for absence in absences if cut_of(session, absence) is not None]
+        if ending.valid_to is not None and ending.valid_to <= now and ending not in shortened:
             abort(409)
-        earlier = [one for one in cut if one.valid_from <= now] if ending.valid_from <= now else []
-        for one in dict.fromkeys([ending, *earlier]):  # who is back misses no substitute for the days of those
-            _end(uow, one, now, str(_("came back")))
-        return bool(others_orders(session, held_by(session, me, now), now))
+        earlier = [absence for absence in shortened if absence.valid_from <= now] if ending.valid_from <= now else []
+        # After a return, shortened absences need no substitute either.
+        for absence in dict.fromkeys([ending, *earlier]):
+            _end(uow, absence, now, str(_("came back")))
+        return bool(others_orders(session, held_by(session, person_id, now), now))
 
     try:
-        others_act = transact(act)
+        has_other_orders = transact(record_return)
     except PeriodRefused:
         abort(409)
-    if others_act:
+    if has_other_orders:
         flash(_("Your absence is over, but orders still let others act for you: see below, and end them there."), "due")
     else:
         flash(_("Welcome back: your work is yours again."), "done")
@@ -223,7 +226,7 @@ def back(absence_id: int) -> Response:
 
 
 def _end(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: str) -> None:
-    """Let an absence end, and tell the substitute where that takes days from them."""
+    """End an absence, and notify the substitute if that shortens their period."""
     planned = absence.valid_to
     come_back(uow.session, absence.id, at=at, reason=reason, actor=current_user.actor, now=uow.now)
     if absence.valid_to != planned:
@@ -231,69 +234,75 @@ def _end(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: str) -> Non
 
 
 def _asked(read: Reading, key: str) -> Absence | None:
-    """Return the own absence that address or form names under a key."""
-    asked = request.values.get(key)
-    mine = absences_of(read.session, current_user.person_id) if asked else ()
-    return next((one for one in mine if str(one.id) == asked), None)
+    """Return the user's absence whose id is in the URL or form under a key."""
+    absence_id = request.values.get(key)
+    absences = absences_of(read.session, current_user.person_id) if absence_id else ()
+    return next((absence for absence in absences if str(absence.id) == absence_id), None)
 
 
 def _replaced(read: Reading) -> Absence | None:
-    """Return the own absence, not over yet, for whose days address or form names somebody else."""
-    one = _asked(read, "instead")
-    return one if one and one.valid_to is not None and one.valid_to > max(read.now, one.valid_from) else None
+    """Return the user's unexpired absence for which the request names another substitute."""
+    absence = _asked(read, "instead")
+    return (
+        absence
+        if absence and absence.valid_to is not None and absence.valid_to > max(read.now, absence.valid_from)
+        else None
+    )
 
 
-def _planned_ends(read: Reading, mine: Sequence[Absence]) -> dict[int, dt.datetime]:
-    """Return until when those absences were planned whose days are not over, also where the substitute has gone."""
-    planned = {one.id: (lost_days(read.session, one) or (one.valid_from, one.valid_to)) for one in mine}
+def _planned_ends(read: Reading, absences: Sequence[Absence]) -> dict[int, dt.datetime]:
+    """Return the planned end of each absence whose planned period is not over, even if its substitute has left."""
+    planned = {
+        absence.id: (lost_days(read.session, absence) or (absence.valid_from, absence.valid_to)) for absence in absences
+    }
     return {key: end for key, (start, end) in planned.items() if end is not None and end > max(start, read.now)}
 
 
 def _current(read: Reading, lasting: Sequence[Absence]) -> Absence | None:
-    """Return the absence from which one comes back now: that whose substitute still acts, else the newest."""
-    begun = [one for one in lasting if one.valid_from <= read.now]
-    running = [one for one in begun if one.valid_to is not None and one.valid_to > read.now]
+    """Return the absence from which the user would return now: the one with an active substitute, or the newest."""
+    begun = [absence for absence in lasting if absence.valid_from <= read.now]
+    running = [absence for absence in begun if absence.valid_to is not None and absence.valid_to > read.now]
     return next(iter(running or begun), None)
 
 
 def _page(read: Reading, form: AbsenceForm) -> str:
-    me = current_user.person_id
-    mine, held = absences_of(read.session, me), held_by(read.session, me, read.now)
-    orders = others_orders(read.session, held, read.now)
-    names = directory().names_of(read.session, {absence.substitute_id for absence in mine}) if mine else {}
+    person_id = current_user.person_id
+    absences, positions = absences_of(read.session, person_id), held_by(read.session, person_id, read.now)
+    orders = others_orders(read.session, positions, read.now)
+    names = directory().names_of(read.session, {absence.substitute_id for absence in absences}) if absences else {}
     gaps = {
-        one.id: (*days, uncovered_words(names.get(one.substitute_id, "–"), days[0]))
-        for one in mine
-        if (days := uncovered(read.session, one, read.now))
+        absence.id: (*days, uncovered_words(names.get(absence.substitute_id, "–"), days[0]))
+        for absence in absences
+        if (days := uncovered(read.session, absence, read.now))
     }
-    planned = _planned_ends(read, mine)
-    done = done_meanwhile(read, me, mine, orders)
-    written = orders_of(read.session, [one.id for one in mine])
+    planned = _planned_ends(read, absences)
+    activities = done_meanwhile(read, person_id, absences, orders)
+    absence_orders = orders_of(read.session, [absence.id for absence in absences])
     return render_template(
         "staffing/away.html",
-        absences=mine,
+        absences=absences,
         names=names,
         now=read.now,
         form=form,
-        done=done,
-        has_news=bool(lately(mine, read.now)) and any(one.steps for one in done),
-        numbers={one.absence_id: canonical(one.number) for one in written if one.number},
-        signs=_signs(held),
+        done=activities,
+        has_news=bool(lately(absences, read.now)) and any(activity.steps for activity in activities),
+        numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
+        signs=_signs(positions),
         gaps=gaps,
         planned=planned,
-        current=_current(read, [one for one in mine if one.id in planned]),
-        orders=[(one, who_acts(read, one), may_staff(read, one.position, delegating=True)) for one in orders],
-        barred=barred_choices(read, held, without=[me]),
+        current=_current(read, [absence for absence in absences if absence.id in planned]),
+        orders=[(order, who_acts(read, order), may_staff(read, order.position, delegating=True)) for order in orders],
+        barred=barred_choices(read, positions, without=[person_id]),
         replaced=_replaced(read),
     )
 
 
-def _signs(held: Sequence[str]) -> bool:
-    """Tell whether somebody heads an office: then another acts in their place, by an order."""
-    return any(role_of(split_group(position)[0]).sole for position in held)
+def _signs(positions: Sequence[str]) -> bool:
+    """Return whether these positions include the head of an office, whose substitute needs an acting order."""
+    return any(role_of(split_group(position)[0]).sole for position in positions)
 
 
-def _refusal(why: str) -> str:
+def _refusal(reason: str) -> str:
     texts = {
         "period": _("The last day must not be before the first, nor in the past."),
         "twice": _(
@@ -302,4 +311,4 @@ def _refusal(why: str) -> str:
         "both_away": _("This colleague is away then, too. Choose another."),
         "number": _("You head an office: enter the number of the order."),
     }
-    return str(texts.get(why, _("On these days the rule of who may act for whom does not allow this colleague.")))
+    return str(texts.get(reason, _("On these days the rule of who may act for whom does not allow this colleague.")))

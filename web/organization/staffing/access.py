@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for the staffing pages: which response each kind of user gets at each route."""
 
 from __future__ import annotations
 
@@ -35,19 +35,37 @@ ROUTES: Final = (
         "account",
         Route("GET", "staffing.away", _l("Your absences and substitutes"), page_lines(SIGNED_IN)),
         Route("POST", "staffing.go", _l("Name a substitute for an absence"), CHECKED_LINES),
-        Route("POST", "staffing.back", _l("Come back earlier"), (
-            line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
-        )),
-        Route("POST", "staffing.withdraw", _l("Withdraw the request"), (
-            line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
-        )),
+        Route(
+            "POST",
+            "staffing.back",
+            _l("Come back earlier"),
+            (
+                line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN),
+                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+            ),
+        ),
+        Route(
+            "POST",
+            "staffing.withdraw",
+            _l("Withdraw the request"),
+            (
+                line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN),
+                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+            ),
+        ),
         Route("GET", "staffing.index", _l("The positions of your office"), page_lines(SIGNED_IN)),
     ),
     *under(
         "administration",
-        Route("GET", "staffing.show", _l("Who holds a position and acts in it"), (
-            line(Thing.KNOWN, _HEADS | AUDITORS | PLANNERS, Answer.FORBIDDEN), _NONE_TO_READ,
-        )),
+        Route(
+            "GET",
+            "staffing.show",
+            _l("Who holds a position and acts in it"),
+            (
+                line(Thing.KNOWN, _HEADS | AUDITORS | PLANNERS, Answer.FORBIDDEN),
+                _NONE_TO_READ,
+            ),
+        ),
         Route("POST", "staffing.change", _l("Appoint somebody, or let somebody act by order"), _STAFFED),
         Route("GET", "staffing.offices", _l("The office you head"), page_lines(SIGNED_IN)),
         Route("GET", "staffing.office", _l("An office with its people"), _STAFFED),
@@ -56,22 +74,33 @@ ROUTES: Final = (
         Route("POST", "staffing.create_office", _l("Add an office"), _STAFFED),
         Route("GET", "staffing.new_member", _l("The form for a new staff member"), _STAFFED),
         Route("POST", "staffing.add_member", _l("Add a staff member to an office"), _STAFFED),
-        Route("GET", "staffing.person", _l("A person with every position"), (
-            line(Thing.KNOWN, _HEADS | AUDITORS, Answer.FORBIDDEN), _NONE_TO_READ,
-        )),
+        Route(
+            "GET",
+            "staffing.person",
+            _l("A person with every position"),
+            (
+                line(Thing.KNOWN, _HEADS | AUDITORS, Answer.FORBIDDEN),
+                _NONE_TO_READ,
+            ),
+        ),
         Route("POST", "staffing.change_person", _l("Edit a person, or record a transfer or departure"), _STAFFED),
         Route("GET", "staffing.people", _l("Search for a person"), _STAFFED),
         Route("POST", "staffing.found_people", _l("People search results"), _STAFFED),
         Route("GET", "staffing.successor", _l("The form for a successor"), _STAFFED),
         Route("POST", "staffing.follow", _l("Name a position's successor"), _STAFFED),
-        Route("GET", "staffing.vacant", _l("The vacant positions"), (
-            line(Thing.KNOWN, _HEADS | CYCLE_DESK, Answer.FORBIDDEN),
-            Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS | CYCLE_DESK}, Answer.FORBIDDEN),
-        )),
+        Route(
+            "GET",
+            "staffing.vacant",
+            _l("The vacant positions"),
+            (
+                line(Thing.KNOWN, _HEADS | CYCLE_DESK, Answer.FORBIDDEN),
+                Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS | CYCLE_DESK}, Answer.FORBIDDEN),
+            ),
+        ),
         Route("GET", "staffing.list_form", _l("The form for a staff list of a province"), _STAFFED),
         Route("POST", "staffing.list_submit", _l("Upload a staff list"), _STAFFED_CHECKED),
         Route("GET", "staffing.list_show", _l("What a staff list would change, or has changed"), _STAFFED),
         Route("POST", "staffing.list_change", _l("Review and import a staff list"), _STAFFED),
         Route("GET", "staffing.list_returned", _l("Rows that were not imported"), _STAFFED),
     ),
-)  # fmt: skip
+)

@@ -1,4 +1,4 @@
-"""Describes the staffing commands on the approval pages, with headings, the before and after, and refusals.
+"""Describes the staffing commands on the approval pages, with their headings, differences and errors.
 
 The rows of a staff import are grouped for the approver, with ending terms and senior positions first.
 """
@@ -99,7 +99,7 @@ def import_overview(command: ImportStaffList, rows: Sequence[Difference]) -> Ove
     facts = [_("Imported file: %(name)s", name=command.file_name)] if command.file_name else []
     if people := sum(row.item[0] == _NEW_PERSON for row in rows):
         facts.append(_("New people: %(count)s", count=number(people)))
-    return Overview({section: found for section, found in sections.items() if found}, facts)
+    return Overview({section: section_rows for section, section_rows in sections.items() if section_rows}, facts)
 
 
 def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
@@ -144,8 +144,8 @@ def _order(_read: Reading, code: str) -> str:
     return str(_("Order %(number)s of %(date)s", number=number, date=_day(dated)))
 
 
-def _succeeds(read: Reading, holding: str) -> str:
-    predecessor = get_holding(read.session, int(holding)).person_id
+def _succeeds(read: Reading, appointment_id: str) -> str:
+    predecessor = get_holding(read.session, int(appointment_id)).person_id
     return str(_("Takes over the open work of %(name)s", name=name_of(read, predecessor)))
 
 
@@ -169,30 +169,30 @@ value_kind("order", _order)
 
 def _appointment_title(read: Reading, command: AppointPerson | AddMember | NameSuccessor | TransferPerson) -> str:
     if isinstance(command, AddMember | NameSuccessor):
-        who = name_of(read, command.candidate.person) or command.candidate.name
+        name = name_of(read, command.candidate.person) or command.candidate.name
     else:
-        who = name_of(
+        name = name_of(
             read, command.person if isinstance(command, AppointPerson) else command.row(read.session).person_id
         )
-    return str(_("Appoint %(name)s: %(position)s", name=who, position=title_of(read, command.position)))
+    return str(_("Appoint %(name)s: %(position)s", name=name, position=title_of(read, command.position)))
 
 
 def _order_title(read: Reading, command: IssueActingOrder) -> str:
-    how = acting_title(command.acting, title_of(read, command.position), language=language())
-    return str(_("Record an order for %(name)s: %(position)s", name=name_of(read, command.person), position=how))
+    position = acting_title(command.acting, title_of(read, command.position), language=language())
+    return str(_("Record an order for %(name)s: %(position)s", name=name_of(read, command.person), position=position))
 
 
-def _term_title(what: LazyString) -> Callable[[Reading, EndTerm | HoldingCommand[Any]], str]:
+def _term_title(action: LazyString) -> Callable[[Reading, EndTerm | HoldingCommand[Any]], str]:
     def title(read: Reading, command: EndTerm | HoldingCommand[Any]) -> str:
         row = command.row(read.session)
-        return f"{what}: {name_of(read, row.person_id)} · {title_of(read, row.position)}"
+        return f"{action}: {name_of(read, row.person_id)} · {title_of(read, row.position)}"
 
     return title
 
 
 def _departure_title(read: Reading, command: RecordDeparture | UndoDeparture) -> str:
-    what = _("Leaves the service") if isinstance(command, RecordDeparture) else _("Undo departure")
-    return f"{what}: {with_positions(read, command.person)}"
+    action = _("Leaves the service") if isinstance(command, RecordDeparture) else _("Undo departure")
+    return f"{action}: {with_positions(read, command.person)}"
 
 
 def _correction_title(read: Reading, command: CorrectPerson) -> str:
@@ -205,8 +205,8 @@ def _correction_title(read: Reading, command: CorrectPerson) -> str:
 
 
 def _closing_title(read: Reading, command: CloseOffice) -> str:
-    what = _("Close the office")
-    return f"{what}: {unit_name(read.session.get_one(Unit, command.unit), language=language())}"
+    action = _("Close the office")
+    return f"{action}: {unit_name(read.session.get_one(Unit, command.unit), language=language())}"
 
 
 def _import_title(_read: Reading, command: ImportStaffList) -> str:

@@ -1,4 +1,4 @@
-"""The messages that confirm a staffing command, to its requester or to whoever approved it."""
+"""The messages that confirm a staffing command to its requester or approver."""
 
 from __future__ import annotations
 
@@ -63,71 +63,71 @@ def title_of(read: Reading, *positions: str) -> str:
 
 
 def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerson, result: Appointed) -> None:
-    """Say from when somebody holds a position, and what happens to their other positions."""
+    """Flash the start date of an appointment, and what happens to the person's other positions."""
     date = long_date(result.start)
     with reading() as read:
         if isinstance(command, NameSuccessor):
             flash(_("Saved. From %(date)s on the remaining work transfers automatically.", date=date), "done")
         else:
-            who, title = name_of(read, result.person), title_of(read, command.position)
-            flash(_("%(who)s: %(position)s from %(date)s on.", who=who, position=title, date=date), "done")
+            name, title = name_of(read, result.person), title_of(read, command.position)
+            flash(_("%(who)s: %(position)s from %(date)s on.", who=name, position=title, date=date), "done")
         if result.kept:
-            kept = title_of(read, *result.kept)
-            flash(_("%(positions)s continues: whoever heads that office ends it.", positions=kept), "due")
+            retained = title_of(read, *result.kept)
+            flash(_("%(positions)s continues: whoever heads that office ends it.", positions=retained), "due")
         if result.vacated:
             vacant = title_of(read, *result.vacated)
             flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
 
 
 def order_issued(command: IssueActingOrder, result: Appointed) -> None:
-    """Say from when somebody acts, and which plans they cannot sign."""
+    """Flash the start date of an acting order, and which plans the substitute cannot sign."""
     with reading() as read:
-        who, barred = name_of(read, command.person), barred_words(read, [command.position], [command.person])
-    done = _("%(who)s acts by this order from %(date)s on.", who=who, date=long_date(result.start))
-    flash(" ".join([done, *barred]), "done")
+        name, barred = name_of(read, command.person), barred_words(read, [command.position], [command.person])
+    message = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(result.start))
+    flash(" ".join([message, *barred]), "done")
 
 
 def term_ended(command: EndTerm, had_begun: object) -> None:
-    """Say that a term has ended or is cancelled."""
+    """Flash a message that a term has ended or is cancelled."""
     with reading() as read:
-        who = name_of(read, command.row(read.session).person_id)
+        name = name_of(read, command.row(read.session).person_id)
     if not had_begun:
-        flash(_("What was entered for %(who)s is cancelled.", who=who), "done")
+        flash(_("What was entered for %(who)s is cancelled.", who=name), "done")
     elif command.is_order:
-        flash(_("The order for %(who)s has ended. Open tasks go back to the position.", who=who), "done")
+        flash(_("The order for %(who)s has ended. Open tasks go back to the position.", who=name), "done")
     else:
-        flash(_("%(who)s no longer holds this position. Open tasks go back to it.", who=who), "done")
+        flash(_("%(who)s no longer holds this position. Open tasks go back to it.", who=name), "done")
 
 
 def term_corrected(_command: CorrectTerm, _result: None) -> None:
-    """Say where the previous values are."""
+    """Flash a message that the term is corrected, and where its previous values are."""
     flash(_("Corrected. The previous value is kept in the correction history on the person's page."), "done")
 
 
 def end_undone(command: UndoEnd, _result: None) -> None:
-    """Say who continues in which position."""
+    """Flash a message that names the person and the position in which they continue."""
     with reading() as read:
-        row = command.row(read.session)
-        who, title = name_of(read, row.person_id), title_of(read, row.position)
-    flash(_("The end is undone. %(who)s continues as %(position)s.", who=who, position=title), "done")
+        appointment = command.row(read.session)
+        name, title = name_of(read, appointment.person_id), title_of(read, appointment.position)
+    flash(_("The end is undone. %(who)s continues as %(position)s.", who=name, position=title), "done")
 
 
 def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> None:
-    """Say to which earlier positions the person returns."""
+    """Flash a message that lists the earlier positions to which the person returns."""
     with reading() as read:
-        row = command.row(read.session)
-        who = name_of(read, row.person_id)
-        sentences = [_("The appointment as %(position)s is undone.", position=title_of(read, row.position))]
-        for positions, words in (
+        appointment = command.row(read.session)
+        name = name_of(read, appointment.person_id)
+        sentences = [_("The appointment as %(position)s is undone.", position=title_of(read, appointment.position))]
+        for positions, template in (
             (result.restored, _("%(who)s continues as %(position)s.")),
             (result.occupied, _("%(who)s was %(position)s before; somebody else is there by now.")),
         ):
-            sentences += [words % {"who": who, "position": title_of(read, one)} for one in positions]
+            sentences += [template % {"who": name, "position": title_of(read, position)} for position in positions]
     flash(" ".join(sentences), "done")
 
 
 def person_corrected(command: CorrectPerson, result: Corrected) -> None:
-    """Say which of name and address changed."""
+    """Flash whether the name, the email address or both changed."""
     if result.name:
         flash(_("Name and address are corrected.") if result.email else _("The name is corrected."), "done")
     else:
@@ -136,7 +136,7 @@ def person_corrected(command: CorrectPerson, result: Corrected) -> None:
 
 
 def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> None:
-    """Say what new email addresses mean for links and sign-in names."""
+    """Flash the effects of new email addresses on links and sign-in names."""
     if result.resent_to:
         resent = ngettext(
             "The link sent to the previous address no longer works. A new email is being sent to %(addresses)s.",
@@ -157,27 +157,27 @@ def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> 
 
 
 def departure_recorded(command: RecordDeparture, _result: None) -> None:
-    """Say until when somebody can work."""
+    """Flash the last day on which the departing person can work."""
     with reading() as read:
         person = get_person(read.session, command.person)
-        who, tonight = person.name, leaves_tonight(person, read.now)
-    flash(_("%(who)s leaves the service. Last day: %(date)s.", who=who, date=long_date(command.end)), "done")
+        name, tonight = person.name, leaves_tonight(person, read.now)
+    flash(_("%(who)s leaves the service. Last day: %(date)s.", who=name, date=long_date(command.end)), "done")
     if tonight:
-        flash(_("%(who)s can sign in and work until midnight. You can close the account immediately.", who=who), "due")
+        flash(_("%(who)s can sign in and work until midnight. You can close the account immediately.", who=name), "due")
 
 
 def departure_undone(command: UndoDeparture, occupied: Sequence[str]) -> None:
-    """Say whether the person has all their positions again."""
+    """Flash whether the person has all their positions again."""
     with reading() as read:
-        who, titles = name_of(read, command.person), title_of(read, *occupied)
+        name, titles = name_of(read, command.person), title_of(read, *occupied)
     if occupied:
         flash(
-            _("%(who)s has not left. Somebody else is there by now: %(positions)s.", who=who, positions=titles), "done"
+            _("%(who)s has not left. Somebody else is there by now: %(positions)s.", who=name, positions=titles), "done"
         )
     else:
-        flash(_("%(who)s has not left and is in the same positions as before.", who=who), "done")
+        flash(_("%(who)s has not left and is in the same positions as before.", who=name), "done")
 
 
 def office_closed(_command: CloseOffice, _result: None) -> None:
-    """Say what closing means for the office's work."""
+    """Flash the effect of closing an office on its work."""
     flash(_("The office is closed. Its tasks go back; nobody is asked or invited there any more."), "done")

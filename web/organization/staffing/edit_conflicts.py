@@ -76,26 +76,26 @@ class RegisterEditForm(EditForm[Record], ABC):
 
 
 def was_shown(form: Mapping[str, str]) -> Mapping[str, str]:
-    """Return what the form showed that was sent; nothing where it does not say so."""
+    """Return the values that a submitted form says it displayed, or an empty mapping."""
     try:
-        found = json.loads(form.get(FIELD, "{}"))
+        values = json.loads(form.get(FIELD, "{}"))
     except ValueError:
         return {}
-    return {str(key): str(value) for key, value in found.items()} if isinstance(found, dict) else {}
+    return {str(key): str(value) for key, value in values.items()} if isinstance(values, dict) else {}
 
 
-def changed_since_request(refused: ChangedMeanwhile) -> str:
-    """Tell an approver who has changed which value since the request was made."""
+def changed_since_request(error: ChangedMeanwhile) -> str:
+    """Return a message for an approver about who has changed which value since the request was made."""
     with reading_at_hand() as read:
-        authors = _authors(read, refused)
+        authors = _authors(read, error)
     return " ".join(
         _("Since this was requested, %(who)s has changed it to “%(value)s”.", who=authors[key], value=_in_words(value))
-        for key, value in refused.theirs.items()
+        for key, value in error.theirs.items()
     )
 
 
-def _authors(read: Reading, refused: ChangedMeanwhile) -> dict[str, str]:
-    return {key: _name_of(read, person) for key, person in refused.authors.items()}
+def _authors(read: Reading, error: ChangedMeanwhile) -> dict[str, str]:
+    return {key: _name_of(read, person) for key, person in error.authors.items()}
 
 
 def _name_of(read: Reading, person: str | None) -> str:

@@ -1,4 +1,4 @@
-"""The forms that appoint, let act by order and end a term, and at which field a refusal is told."""
+"""The forms for appointments, acting orders and ending a term, and the field messages for their errors."""
 
 from __future__ import annotations
 
@@ -125,13 +125,13 @@ class ActingOrderForm(StaffingForm):
     def __init__(self, read: Reading, position: str) -> None:
         self.position = position
         self.holders = holders_at(read.session, position, read.now)
-        kind = None if self.holders else ActingKind.IN_PLACE.value  # the only kind that a vacant position takes
+        kind = None if self.holders else ActingKind.IN_PLACE.value  # the only kind for a vacant position
         super().__init__({**known_days(read), "start": bangkok_date(read.now), "kind": kind}, instance="order")
 
     @override
     def people(self, read: Reading, /) -> People:
-        able = able_from_now_on(read.session, [self.position], read.now, without=self.holders)
-        return holders_of(read, able, without=self.holders)
+        eligible = able_from_now_on(read.session, [self.position], read.now, without=self.holders)
+        return holders_of(read, eligible, without=self.holders)
 
     @override
     def command(self) -> IssueActingOrder:
@@ -140,7 +140,7 @@ class ActingOrderForm(StaffingForm):
 
 
 class EndTermForm(StaffingForm):
-    """Ends a holding or an acting order now."""
+    """Ends an appointment or an acting order now."""
 
     reason = reason_field()
 
@@ -154,75 +154,81 @@ class EndTermForm(StaffingForm):
         return EndTerm(self.term_id, self.reason, is_order=self.is_order)
 
 
-def refusal(refused: DomainError) -> tuple[str, str]:
-    """Return beside which field, and in which words, a refusal is told."""
-    if isinstance(refused, AdministratorNeeded):
+def refusal(error: DomainError) -> tuple[str, str]:
+    """Return the field at which to show an error, and the message for it."""
+    if isinstance(error, AdministratorNeeded):
         return "reason", last_administrator_words()
-    if isinstance(refused, PositionTaken):
-        return "person", taken_words(refused)
-    if isinstance(refused, PeriodRefused):
-        return ("reason", str(_("This has ended already."))) if request.form.get("act") == "end" else (
-            "end", str(_("The last day must not come before the first.")),
-        )  # fmt: skip
-    if isinstance(refused, OrderRefused):
-        return ("end", beyond_words(refused)) if refused.facts.get("why") == "beyond" else _refusal_of_order(refused)
-    words = {
+    if isinstance(error, PositionTaken):
+        return "person", taken_words(error)
+    if isinstance(error, PeriodRefused):
+        return (
+            ("reason", str(_("This has ended already.")))
+            if request.form.get("act") == "end"
+            else (
+                "end",
+                str(_("The last day must not come before the first.")),
+            )
+        )
+    if isinstance(error, OrderRefused):
+        return ("end", beyond_words(error)) if error.facts.get("why") == "beyond" else _refusal_of_order(error)
+    messages = {
         StaffingRefused: _(
             "This transferred the person to another office. Only someone in charge of both offices can undo it."
         ),
         OfficeRefused: _("The office is closed. Open it again first."),
     }
-    return "person", str(words.get(type(refused)) or _("This person cannot be chosen."))
+    return "person", str(messages.get(type(error)) or _("This person cannot be chosen."))
 
 
-def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
-    if refused.facts.get("why") == "date":
-        since = dt.datetime.fromisoformat(str(refused.facts["since"]))
-        day = long_date(bangkok_date(since - dt.timedelta.resolution) + dt.timedelta(days=1))  # the first whole one
+def _refusal_of_order(error: OrderRefused) -> tuple[str, str]:
+    if error.facts.get("why") == "date":
+        since = dt.datetime.fromisoformat(str(error.facts["since"]))
+        # the first full day
+        day = long_date(bangkok_date(since - dt.timedelta.resolution) + dt.timedelta(days=1))
         return "start", str(_("This person may act here from %(date)s on. Choose that day or a later one.", date=day))
-    if refused.facts.get("why") == "office":
+    if error.facts.get("why") == "office":
         return "person", str(_("Only people of the same office act in this position. Choose another."))
-    if refused.facts.get("why") == "vacant":
+    if error.facts.get("why") == "vacant":
         return "kind", str(
             _(
                 "Nobody holds this position in that time who could delegate. "
                 "For a vacant position choose acting in the place of the holder."
             )
         )
-    if refused.facts.get("why") == "taken":
-        return "start", in_place_words(refused)
-    if refused.facts.get("why") == "there":
+    if error.facts.get("why") == "taken":
+        return "start", in_place_words(error)
+    if error.facts.get("why") == "there":
         return "person", str(
             _("This person holds this position or acts in it in that time already. Choose another, or other days.")
         )
     return "number", str(_("An order needs its number."))
 
 
-def in_place_words(refused: DomainError) -> str:
-    """Return who is in the place of the holder on the days that were typed, and what to do."""
+def in_place_words(error: DomainError) -> str:
+    """Return the message that somebody else already acts in the holder's place on the chosen days."""
     with reading() as read:
-        who = who_acts(read, read.session.get_one(ActingOrder, refused.facts["order"]))
-    said = _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
-    return f"{said} ({who})"
+        order_description = who_acts(read, read.session.get_one(ActingOrder, error.facts["order"]))
+    message = _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
+    return f"{message} ({order_description})"
 
 
-def beyond_words(refused: DomainError) -> str:
-    """Return on which day the position ends of somebody who was to act for longer."""
-    until = dt.datetime.fromisoformat(str(refused.facts["until"]))
-    words = _(
+def beyond_words(error: DomainError) -> str:
+    """Return the message that the substitute's own position ends before the chosen last day."""
+    until = dt.datetime.fromisoformat(str(error.facts["until"]))
+    message = _(
         "The position by which this person may act here ends on %(date)s. "
         "Choose a last day up to then, or another person.",
         date=long_date(last_day(until) or until),
     )
-    return str(words)
+    return str(message)
 
 
-def taken_words(refused: PositionTaken) -> str:
-    """Return who holds a position in the time that was typed, and from when to when."""
-    by, since, until = (refused.facts.get(fact) for fact in ("by", "since", "until"))
+def taken_words(error: PositionTaken) -> str:
+    """Return the message that says who holds a position in the chosen period, and for how long."""
+    holder_id, since, until = (error.facts.get(fact) for fact in ("by", "since", "until"))
     with reading() as read:
-        name = directory().names_of(read.session, [str(by)]).get(str(by), "–")
-    role = split_group(str(refused.facts.get("position")))[0]
+        name = directory().names_of(read.session, [str(holder_id)]).get(str(holder_id), "–")
+    role = split_group(str(error.facts.get("position")))[0]
     if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).sole:
         return str(
             _(

@@ -1,4 +1,4 @@
-"""The port through which staffing commands reach the sign-in accounts, which the host application stores."""
+"""The interface through which staffing commands use the sign-in accounts that the host application stores."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class AccountUpdates:
-    """What new email addresses did to accounts."""
+    """The effects of changed email addresses on accounts."""
 
     resent_to: Sequence[str] = ()  # the addresses that get a replacement for an open link
     unreachable: Sequence[str] = ()  # the names of people whose link was revoked without a replacement
@@ -27,7 +27,7 @@ class Accounts(Protocol):
     """The host's accounts."""
 
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
-        """Return those people who have started to use an account."""
+        """Return the given people who have started to use an account."""
 
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
         """Revoke the open invitations and sign-in slips of these people."""
@@ -51,7 +51,7 @@ def connected_accounts(session: Session) -> Accounts | None:
 
 
 def account_users(session: Session, people: Collection[str]) -> set[str]:
-    """Return those people who use an account. If the host has not said, assume that all of them do."""
+    """Return the given people who use an account. If the host has connected no accounts, return all of them."""
     accounts = connected_accounts(session)
     return accounts.in_use(session, people) if accounts and people else set(people)
 

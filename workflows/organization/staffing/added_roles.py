@@ -50,15 +50,23 @@ def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, a
     take_turns(session)
     renew_names(session)
     check_unused(session, names)
-    taken = role_names(session).roles
-    codes = (f"{ADDED_PREFIX}{level}_{hashlib.sha256(f'{thai}{n}'.encode()).hexdigest()[:8]}" for n in count())
-    code = next(one for one in codes if one not in taken)
+    existing_roles = role_names(session).roles
+    codes = (
+        f"{ADDED_PREFIX}{level}_{hashlib.sha256(f'{thai}{attempt}'.encode()).hexdigest()[:8]}" for attempt in count()
+    )
+    code = next(candidate for candidate in codes if candidate not in existing_roles)
     session.add(
         RoleName(
-            role=code, **names, title_th="", title_en="", saved_at=now, saved_by=actor.id, capacity=actor.capacity,
+            role=code,
+            **names,
+            title_th="",
+            title_en="",
+            saved_at=now,
+            saved_by=actor.id,
+            capacity=actor.capacity,
             reason="",
         )
-    )  # fmt: skip
+    )
     units = units_of_kind(session, UnitKind(level))
     session.add_all(Position(code=group(code, unit.code), role=code, unit=unit.code) for unit in units)
     session.flush()

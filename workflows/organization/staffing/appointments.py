@@ -107,24 +107,31 @@ class _CandidateCommand(StaffingCommand[Appointed]):
         if self.candidate.person:
             return rows
         # Listing these also outdates the request if somebody else adds the same person meanwhile.
-        namesakes = sorted({one.person for one in people_named(uow.session, self.candidate.name, uow.now)})
-        rows += [Difference((label("same_name"),), (), (Value("person_with_positions", one),)) for one in namesakes]
+        namesakes = sorted({namesake.person for namesake in people_named(uow.session, self.candidate.name, uow.now)})
+        rows += [
+            Difference((label("same_name"),), (), (Value("person_with_positions", person_id),))
+            for person_id in namesakes
+        ]
         return [*rows, *shared_address(uow, self.candidate.email)]
 
     def _leaving(self, uow: UnitOfWork) -> tuple[list[Holding], list[str]]:
         """Return the candidate's terms that end, and the positions that continue because the actor may not end them."""
         if not self.candidate.leaves_positions:
             return [], []
-        held = select(Holding).where(
+        query = select(Holding).where(
             Holding.person_id == self.candidate.person, covers(Holding, max(begins(self.start), uow.now))
         )
-        found, may = uow.session.scalars(held.order_by(Holding.id)).all(), StaffingRules(uow).may_change
-        return [one for one in found if may(one)], [one.position for one in found if not may(one)]
+        appointments, may_change = uow.session.scalars(query.order_by(Holding.id)).all(), StaffingRules(uow).may_change
+        return [appointment for appointment in appointments if may_change(appointment)], [
+            appointment.position for appointment in appointments if not may_change(appointment)
+        ]
 
     def _prepare(self, uow: UnitOfWork, leaving: Sequence[Holding]) -> str:
         """End the candidate's terms or register the new person, and return their id."""
-        for one in leaving:
-            end_holding(uow.session, one.id, end=begins(self.start), reason=self.reason, actor=uow.actor, now=uow.now)
+        for appointment in leaving:
+            end_holding(
+                uow.session, appointment.id, end=begins(self.start), reason=self.reason, actor=uow.actor, now=uow.now
+            )
         return self.candidate.person or register_person(uow.session, self.candidate.name, email=self.candidate.email).id
 
 
@@ -143,8 +150,10 @@ class AddMember(_CandidateCommand):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        left = [one.position for one in self._leaving(uow)[0]]
-        return StaffingRules(uow).actions(begins=[self.position], ends=left or None, gaining=[self.candidate.person])
+        ending_positions = [appointment.position for appointment in self._leaving(uow)[0]]
+        return StaffingRules(uow).actions(
+            begins=[self.position], ends=ending_positions or None, gaining=[self.candidate.person]
+        )
 
     @override
     def subjects(self, _session: Session, /) -> Collection[str]:
@@ -152,9 +161,9 @@ class AddMember(_CandidateCommand):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Appointed:
-        leaving, kept = self._leaving(uow)
+        leaving, retained_positions = self._leaving(uow)
         person = self._prepare(uow, leaving)
-        return Appointed(person, _appoint(uow, self, person), kept)
+        return Appointed(person, _appoint(uow, self, person), retained_positions)
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,8 +172,8 @@ class NameSuccessor(_CandidateCommand):
 
     kind: ClassVar[str] = "name_successor"
 
-    after: int | None = None  # the holding that ends; a position with a single holder does not need it
-    also: tuple[int, ...] = ()  # further holdings that the successor takes over
+    after: int | None = None  # the appointment that ends; not needed for a position with a single holder
+    also: tuple[int, ...] = ()  # further appointments that the successor takes over
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -173,11 +182,11 @@ class NameSuccessor(_CandidateCommand):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        places = self._places(uow.session)
-        ending = [one.position for one in self._leaving(uow)[0]]
-        ending += [position for position, after in places if after is not None or self._replaces_sole_holder(uow)]
-        begun = [position for position, _after in places]
-        return StaffingRules(uow).actions(begins=begun, ends=ending or None, gaining=[self.candidate.person])
+        successions = self._places(uow.session)
+        ending = [appointment.position for appointment in self._leaving(uow)[0]]
+        ending += [position for position, after in successions if after is not None or self._replaces_sole_holder(uow)]
+        starting = [position for position, _after in successions]
+        return StaffingRules(uow).actions(begins=starting, ends=ending or None, gaining=[self.candidate.person])
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
@@ -186,27 +195,40 @@ class NameSuccessor(_CandidateCommand):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Appointed:
-        leaving, kept = self._leaving(uow)
+        leaving, retained_positions = self._leaving(uow)
         person, start = self._prepare(uow, leaving), begins(self.start)
         for position, after in self._places(uow.session):
             succeed(
-                uow.session, position, person, start=start, title=self.title if position == self.position else "",
-                after=after, reason=self.reason, actor=uow.actor, now=uow.now,
-            )  # fmt: skip
-        vacated = vacant_among(uow.session, [one.position for one in leaving], max(start, uow.now), ahead=True)
-        return Appointed(person, start, kept, sorted(vacated))
+                uow.session,
+                position,
+                person,
+                start=start,
+                title=self.title if position == self.position else "",
+                after=after,
+                reason=self.reason,
+                actor=uow.actor,
+                now=uow.now,
+            )
+        vacated = vacant_among(
+            uow.session, [appointment.position for appointment in leaving], max(start, uow.now), ahead=True
+        )
+        return Appointed(person, start, retained_positions, sorted(vacated))
 
     def _places(self, session: Session) -> list[tuple[str, int | None]]:
-        return [(self.position, self.after), *((get_holding(session, one).position, one) for one in self.also)]
+        """Return each position that the successor takes over, with the id of the appointment that ends there."""
+        return [
+            (self.position, self.after),
+            *((get_holding(session, appointment_id).position, appointment_id) for appointment_id in self.also),
+        ]
 
     def _replaces_sole_holder(self, uow: UnitOfWork) -> bool:
-        held = select(Holding.id).where(Holding.position == self.position, covers(Holding, begins(self.start)))
-        return role_of(split_group(self.position)[0]).sole and uow.session.scalar(held.limit(1)) is not None
+        holders = select(Holding.id).where(Holding.position == self.position, covers(Holding, begins(self.start)))
+        return role_of(split_group(self.position)[0]).sole and uow.session.scalar(holders.limit(1)) is not None
 
 
 @dataclass(frozen=True, slots=True)
 class IssueActingOrder(StaffingCommand[Appointed]):
-    """Let somebody act in a position by a numbered order."""
+    """Issue a numbered order that lets a person act in a position."""
 
     kind: ClassVar[str] = "issue_acting_order"
     covers: ClassVar[tuple[str, ...]] = ("acting_order",)
@@ -244,9 +266,17 @@ class IssueActingOrder(StaffingCommand[Appointed]):
     def apply(self, uow: UnitOfWork, /) -> Appointed:
         start = first_moment(uow.session, self.position, self.person, begins(self.start))
         order = make_order(
-            uow.session, self.person, self.position, kind=self.acting, number=self.number, dated=self.dated,
-            start=start, end=ends(self.end) if self.end else None, actor=uow.actor, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            self.person,
+            self.position,
+            kind=self.acting,
+            number=self.number,
+            dated=self.dated,
+            start=start,
+            end=ends(self.end) if self.end else None,
+            actor=uow.actor,
+            now=uow.now,
+        )
         STAFF_NOTIFIER.get().order_issued(uow.session, order, now=uow.now)
         return Appointed(self.person, start)
 
@@ -254,7 +284,13 @@ class IssueActingOrder(StaffingCommand[Appointed]):
 def _appoint(uow: UnitOfWork, command: AppointPerson | AddMember, person: str) -> dt.datetime:
     start = first_moment(uow.session, command.position, person, begins(command.start))
     appoint(
-        uow.session, person, command.position, start=start, end=ends(command.end) if command.end else None,
-        title=command.title, actor=uow.actor, now=uow.now,
-    )  # fmt: skip
+        uow.session,
+        person,
+        command.position,
+        start=start,
+        end=ends(command.end) if command.end else None,
+        title=command.title,
+        actor=uow.actor,
+        now=uow.now,
+    )
     return start

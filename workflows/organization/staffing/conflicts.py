@@ -34,17 +34,17 @@ def edited_fields(
     Raises:
         ChangedMeanwhile: Somebody else has given one of these fields a different value.
     """
-    mine = frozenset(key for key in present if plain(typed.get(key)) != shown.get(key, plain(present[key])))
-    theirs = _changed_since(present, shown)
-    if any(plain(typed.get(key)) != plain(theirs[key]) for key in mine & theirs.keys()):
-        raise ChangedMeanwhile(theirs, changed_by, mine)
-    return mine
+    edited = frozenset(key for key in present if plain(typed.get(key)) != shown.get(key, plain(present[key])))
+    changed_by_others = _changed_since(present, shown)
+    if any(plain(typed.get(key)) != plain(changed_by_others[key]) for key in edited & changed_by_others.keys()):
+        raise ChangedMeanwhile(changed_by_others, changed_by, edited)
+    return edited
 
 
 def ensure_as_shown(present: Mapping[str, object], shown: Mapping[str, str], changed_by: ChangedBy) -> None:
     """Raise `ChangedMeanwhile` if any value differs from the one that was shown."""
-    if theirs := _changed_since(present, shown):
-        raise ChangedMeanwhile(theirs, changed_by)
+    if changed_by_others := _changed_since(present, shown):
+        raise ChangedMeanwhile(changed_by_others, changed_by)
 
 
 def plain(value: object) -> str:

@@ -24,7 +24,7 @@ class _ActingEnded(Protocol):
 
 
 class _Dismissed(Protocol):
-    def __call__(self, uow: UnitOfWork, holding: Holding, /, *, approver: str) -> None: ...
+    def __call__(self, uow: UnitOfWork, appointment: Holding, /, *, approver: str) -> None: ...
 
 
 class _ServiceChanged(Protocol):

@@ -57,7 +57,7 @@ def departure_changed_by(session: Session, person: Person, _field: str) -> str |
 
 
 def leaves_tonight(person: Person, now: dt.datetime) -> bool:
-    """Tell whether today is a person's last day, and they can still work."""
+    """Return whether today is a person's last day, and they can still work."""
     return person.left_at is not None and person.left_at > now and last_day(person.left_at) == day_of(now)
 
 
@@ -67,7 +67,7 @@ def validate_email(email: str) -> None:
 
 
 def shared_address(uow: UnitOfWork, email: str, person: str = "") -> list[Difference]:
-    """Return a row that tells the approver who else uses an email address."""
+    """Return a row that shows the approver who else uses an email address."""
     others = others_at(uow.session, email, uow.now, without=person) if email else ()
     return [Difference((label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
 
@@ -83,7 +83,7 @@ class _PersonCommand(StaffingCommand[Result]):
 
 @dataclass(frozen=True, slots=True)
 class Corrected:
-    """What the correction of a person changed."""
+    """The fields and accounts that correcting a person changed."""
 
     name: bool
     email: bool
@@ -127,9 +127,14 @@ class CorrectPerson(_PersonCommand[Corrected]):
     def apply(self, uow: UnitOfWork, /) -> Corrected:
         person, changes = get_person(uow.session, self.person), self._changes(uow.session)
         correct_person(
-            uow.session, person.id, name=changes.get("name", person.name), email=changes.get("email", person.email),
-            reason=self.reason, actor=uow.actor, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            person.id,
+            name=changes.get("name", person.name),
+            email=changes.get("email", person.email),
+            reason=self.reason,
+            actor=uow.actor,
+            now=uow.now,
+        )
         renamed, readdressed = ([person.id] if name in changes else [] for name in ("name", "email"))
         accounts = update_accounts(uow, renamed=renamed, readdressed=readdressed)
         return Corrected(bool(renamed), bool(readdressed), accounts)
@@ -189,13 +194,15 @@ class EndLastDay(_PersonCommand[bool]):
 
     @override
     def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:
-        return ()  # the departure itself has had its approval
+        return ()  # The departure itself has already been approved.
 
     @override
     def apply(self, uow: UnitOfWork, /) -> bool:
         if not leaves_tonight(get_person(uow.session, self.person), uow.now):
             return False
-        reason = next((one.end_reason for one in open_holdings(uow, self.person) if one.end_reason), "–")
+        reason = next(
+            (appointment.end_reason for appointment in open_holdings(uow, self.person) if appointment.end_reason), "–"
+        )
         leave(uow.session, self.person, at=uow.now, reason=reason, actor=uow.actor, now=uow.now)
         return True
 

@@ -1,4 +1,4 @@
-"""Reads the before and after of a staffing command from a dry run, so that no side effect can be left out."""
+"""Finds what a staffing command would change by making a dry run, so that no side effect is missed."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _TABLES: Final[tuple[type[Row], ...]] = (Unit, Person, Holding, ActingOrder, Abs
 
 
 class StaffingCommand(ChangeCommand[Result]):
-    """A command that writes to the register. Its before and after is whatever `apply` writes there."""
+    """A command that writes to the staff register. Its differences are whatever `apply` writes there."""
 
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss")
     needs_rehearsal: ClassVar[bool] = False
@@ -44,11 +44,14 @@ class StaffingCommand(ChangeCommand[Result]):
         return register_differences(uow, self.apply)
 
     @override
-    def as_of(self, value: Value, asked: dt.date, today: dt.date, /) -> Value:
-        """A term without a date starts on the day of the approval, and its predecessor ends the day before."""
-        if value == Value("first_day", str(asked)):
+    def as_of(self, value: Value, requested_on: dt.date, today: dt.date, /) -> Value:
+        """Move the default dates from the day of the request to today.
+
+        A term without a date starts on the day of the approval, and its predecessor ends the day before.
+        """
+        if value == Value("first_day", str(requested_on)):
             return Value("first_day", str(today))
-        if value == Value("last_day", str(asked - dt.timedelta(days=1))):
+        if value == Value("last_day", str(requested_on - dt.timedelta(days=1))):
             return Value("last_day", str(today - dt.timedelta(days=1)))
         return value
 
@@ -95,7 +98,10 @@ def _reload(session: Session, rows: Collection[Row]) -> None:
 
 
 class _Comparison:
-    """Describes rows after the change, each with its earlier state or None. New rows appear by name, never by id."""
+    """Compares changed rows with their earlier state, which is None for a new row.
+
+    New rows are described by name, never by id.
+    """
 
     def __init__(self, pairs: Mapping[Row, Row | None], now: dt.datetime) -> None:
         self._pairs, self._now = pairs, now
@@ -109,29 +115,33 @@ class _Comparison:
 
     def rows(self) -> list[Difference]:
         """Return the differences by table, and in each table the changes before the additions."""
-        found = [
-            (_TABLES.index(type(row)), before is None, one)
+        keyed_differences = [
+            (_TABLES.index(type(row)), before is None, difference)
             for row, before in self._pairs.items()
-            for one in self._compare(row, before)
-            if one.before != one.after
+            for difference in self._compare(row, before)
+            if difference.before != difference.after
         ]
-        return [one for _table, _is_new, one in sorted(found)]
+        return [difference for _table, _is_new, difference in sorted(keyed_differences)]
 
     def _compare(self, row: Row, before: Row | None) -> Iterator[Difference]:
         if isinstance(row, Unit):
-            was = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
-            item = (label("office"), text(row.name_th), Value("office_kind", row.kind))
-            duties = [label("owes_data")] if row.owes_data else []
+            old_status = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
+            heading = (label("office"), text(row.name_th), Value("office_kind", row.kind))
+            obligations = [label("owes_data")] if row.owes_data else []
             if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
-                yield Difference(item, (label("owes_data"),) if before.owes_data else (), tuple(duties))
-            duties += [Value("invited_sector", row.sector)] if row.sector else []
-            yield Difference(item, was, (label("closed" if row.closed_at else "open"), *(() if was else duties)))
+                yield Difference(heading, (label("owes_data"),) if before.owes_data else (), tuple(obligations))
+            obligations += [Value("invited_sector", row.sector)] if row.sector else []
+            yield Difference(
+                heading,
+                old_status,
+                (label("closed" if row.closed_at else "open"), *(() if old_status else obligations)),
+            )
         elif isinstance(row, Person):
             yield from self._compare_person(row, before if isinstance(before, Person) else None)
         elif isinstance(before, Term):
             shorter = row.valid_to is not None and (before.valid_to is None or row.valid_to < before.valid_to)
-            follows = shorter and not isinstance(row, Holding) and row.valid_to in self._term_edges
-            after = (label("ends_with_term"),) if follows else self._term(row, before)
+            ends_with_term = shorter and not isinstance(row, Holding) and row.valid_to in self._term_edges
+            after = (label("ends_with_term"),) if ends_with_term else self._term(row, before)
             yield Difference(self._item(row, shorter=shorter), self._term(before, before), after)
         else:
             yield Difference(self._item(row, shorter=False), (), self._term(row, None))
@@ -141,32 +151,36 @@ class _Comparison:
         if before is None:
             yield Difference((label("new_person"),), (), (text(row.name), *address))
             return
-        who = Value("person_with_positions", row.id)
-        yield Difference((label("name"), who), (text(before.name),), (text(row.name),))
-        yield Difference((label("email"), who), (text(before.email),) if before.email else (), address)
-        was, will_be = (self._end(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
-        account = [label("account_ends")] if row.left_at is not None and was != will_be else []
-        yield Difference((label("service"), who), (was,), (will_be, *account))
+        person_value = Value("person_with_positions", row.id)
+        yield Difference((label("name"), person_value), (text(before.name),), (text(row.name),))
+        yield Difference((label("email"), person_value), (text(before.email),) if before.email else (), address)
+        old_end, new_end = (self._end(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
+        account = [label("account_ends")] if row.left_at is not None and old_end != new_end else []
+        yield Difference((label("service"), person_value), (old_end,), (new_end, *account))
 
     def _item(self, row: Term, *, shorter: bool) -> Cell:
-        who = self._person(row.person_id)
+        """Return the cell that identifies a term: its person, and the position, order or absence."""
+        person_value = self._person(row.person_id)
         if isinstance(row, Absence):
-            return label("absence"), who
+            return label("absence"), person_value
         if isinstance(row, ActingOrder):
             return (
-                Value("ending_order", row.person_id) if shorter and self._term_edges else who,
+                Value("ending_order", row.person_id) if shorter and self._term_edges else person_value,
                 Value("acting", f"{signing_kind(row.kind, row.position)}:{row.position}"),
                 Value("order", f"{row.dated}:{row.number}") if row.dated else text(row.number),
             )
         role, office = split_group(row.position)
         if office in self._new_offices:
-            return who, Value("role", role), text(self._new_offices[office])
-        return who, Value("left_position" if shorter and row.person_id in self._appointed else "position", row.position)
+            return person_value, Value("role", role), text(self._new_offices[office])
+        return person_value, Value(
+            "left_position" if shorter and row.person_id in self._appointed else "position", row.position
+        )
 
     def _person(self, person: str) -> Value:
         return text(self._new_people[person]) if person in self._new_people else Value("person", person)
 
     def _term(self, row: Term, before: Term | None) -> Cell:
+        """Return the cell with a term's dates and its substitute, job title or predecessor."""
         if row.valid_to == row.valid_from:
             return (label("cancelled"),)
         start = Value("first_day", str(day_of(row.valid_from)))

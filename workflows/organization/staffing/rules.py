@@ -1,4 +1,4 @@
-"""Which staffing changes a person may make, and which actions of the two-person rule they count as."""
+"""Decides which staffing changes a person may make, and which actions of the two-person rule they count as."""
 
 from __future__ import annotations
 
@@ -31,9 +31,9 @@ _DECIDERS: Final = frozenset({*Body, "deputy_governor", ADMINISTRATOR})
 
 
 def open_holdings(read: UnitOfWork, person: str) -> Sequence[Holding]:
-    """Return the positions that a person holds or will hold."""
-    theirs = select(Holding).where(Holding.person_id == person, overlaps(Holding, read.now, None))
-    return read.session.scalars(theirs.order_by(Holding.valid_from, Holding.id)).all()
+    """Return a person's current and future appointments."""
+    query = select(Holding).where(Holding.person_id == person, overlaps(Holding, read.now, None))
+    return read.session.scalars(query.order_by(Holding.valid_from, Holding.id)).all()
 
 
 class StaffingRules:
@@ -45,36 +45,36 @@ class StaffingRules:
 
     @cached_property
     def may_staff(self) -> Callable[[str], bool]:
-        """Tells whether the actor may decide who holds a position."""
+        """A function that returns whether the actor may decide who holds a position."""
         return POLICY.staffing(self._session, self._actor, self._now)
 
     @cached_property
     def may_delegate(self) -> Callable[[str], bool]:
-        """Tells whether the actor may decide who acts in a position."""
+        """A function that returns whether the actor may decide who acts in a position."""
         return POLICY.staffing(self._session, self._actor, self._now, delegating=True)
 
     def may_change(self, term: Holding | ActingOrder) -> bool:
-        """Tell whether the actor may end or restore a term."""
+        """Return whether the actor may end or restore a term."""
         return (self.may_staff if isinstance(term, Holding) else self.may_delegate)(term.position)
 
     def heads(self, unit: str) -> bool:
-        """Tell whether the actor heads a unit or its province, or is an administrator."""
+        """Return whether the actor heads a unit or its province, or is an administrator."""
         return POLICY.heads(self._session, unit, self._actor, self._now)
 
     def manages(self, person: str) -> bool:
-        """Tell whether the actor heads a unit in which a person has or had a position."""
-        held = self._session.scalars(select(Holding.position).where(Holding.person_id == person))
-        return any(map(self.heads, {NATION, *(split_group(position)[1] for position in held)}))
+        """Return whether the actor heads a unit in which a person has or had a position."""
+        positions = self._session.scalars(select(Holding.position).where(Holding.person_id == person))
+        return any(map(self.heads, {NATION, *(split_group(position)[1] for position in positions)}))
 
     def may_record_departure(self, person: Person) -> bool:
-        """Tell whether the actor staffs all of a person's positions or, if none is left, one of the earlier ones."""
-        if held := open_holdings(self._read, person.id):
-            return all(map(self.may_change, held))
+        """Return whether the actor staffs all of a person's positions or, if none is left, one of the earlier ones."""
+        if appointments := open_holdings(self._read, person.id):
+            return all(map(self.may_change, appointments))
         past = terms_of(self._session, person.id)[0]
         return (person.left_at is None or person.left_at > self._now) and (not past or any(map(self.may_change, past)))
 
     def may_undo_departure(self, person: Person) -> bool:
-        """Tell whether the actor may restore every term that a departure ended."""
+        """Return whether the actor may restore every term that a departure ended."""
         return person.left_at is not None and all(map(self.may_change, ended_by_leave(self._session, person)))
 
     def require(self, *permissions: bool) -> None:
@@ -89,9 +89,9 @@ class StaffingRules:
     def lock_person(self, person: str) -> Person:
         """Lock and return a person. Raises `NotAuthorized` unless the actor manages them."""
         self.require(self.manages(person))
-        found = get_person(self._session, person)
-        self._session.refresh(found, with_for_update=True)
-        return found
+        record = get_person(self._session, person)
+        self._session.refresh(record, with_for_update=True)
+        return record
 
     def actions(
         self,
@@ -104,81 +104,90 @@ class StaffingRules:
         """Return the actions that a change of terms counts as. A head's change in their own office counts as none.
 
         Args:
-            begins: The positions in which somebody gains time, if it is that kind of change.
-            orders: The positions in which it lets somebody act.
-            ends: The positions in which somebody loses time. Removing a signer also changes who may sign.
-            gaining: Who gains the time or the order. An acting head needs approval to give themselves either.
+            begins: The positions in which a term begins or is extended, or None for another kind of change.
+            orders: The positions for which the change issues an acting order.
+            ends: The positions in which a term ends or is shortened. Removing a signer also changes who may sign.
+            gaining: The people who get the term or the order. An acting head needs approval to give themselves either.
         """
-        groups, own = self._actor.groups, self._own_positions
-        own_gain = own is not None and self._actor.id in gaining
+        groups, own_positions = self._actor.groups, self._own_positions
+        own_gain = own_positions is not None and self._actor.id in gaining
 
-        def of_peers(positions: Collection[str]) -> bool:
-            return own is not None and reaches_own_rank(own, positions)
+        def affects_peers(positions: Collection[str]) -> bool:
+            return own_positions is not None and reaches_own_rank(own_positions, positions)
 
-        found = {
-            "appoint": begins is not None and (own_gain or appoints_outside(groups, begins) or of_peers(begins)),
-            "acting_order": orders is not None and (own_gain or orders_outside(groups, orders) or of_peers(orders)),
-            "dismiss": ends is not None and (appoints_outside(groups, ends) or of_peers(ends)),
+        applicable = {
+            "appoint": begins is not None and (own_gain or appoints_outside(groups, begins) or affects_peers(begins)),
+            "acting_order": orders is not None
+            and (own_gain or orders_outside(groups, orders) or affects_peers(orders)),
+            "dismiss": ends is not None and (appoints_outside(groups, ends) or affects_peers(ends)),
         }
-        return [action for action, applies in found.items() if applies]
+        return [action for action, applies in applicable.items() if applies]
 
     def rename_actions(self, people: Collection[str]) -> list[str]:
-        """A new name counts as an appointment, except for one's own and for subordinates in one's own office."""
+        """Return the actions that renaming people counts as.
+
+        A new name counts as an appointment, except for the actor's own name and for subordinates in their office.
+        """
         positions = self._positions_of(people, Holding, ActingOrder)
         return ["appoint"] if positions and self.actions(begins=positions, orders=positions) else []
 
     def address_actions(self, people: Collection[str]) -> list[str]:
-        """A new email address gives its reader the person's account, or the invitation to their position."""
-        held = set() if administers(self._actor.groups) else self._positions_of(people, Holding)
+        """Return the actions that changing people's email addresses counts as.
+
+        Whoever reads the new address gets access to the person's account, or the invitation to their position.
+        """
+        held_positions = set() if administers(self._actor.groups) else self._positions_of(people, Holding)
         roles = {split_group(position)[0] for position in self._positions_of(people, Holding, ActingOrder)}
         gives_access = roles & _DECIDERS or account_users(self._session, set(people) - {self._actor.id})
-        return [*self.actions(begins=held or None), *(["account_access"] if gives_access else [])]
+        return [*self.actions(begins=held_positions or None), *(["account_access"] if gives_access else [])]
 
     def departure_actions(self, person: str) -> list[str]:
-        """A departure ends all positions. Nobody needs approval for their own."""
-        held = [one.position for one in open_holdings(self._read, person)]
-        return self.actions(ends=held) if person != self._actor.id else []
+        """Return the actions that a departure, which ends all positions, counts as. The actor's own counts as none."""
+        held_positions = [appointment.position for appointment in open_holdings(self._read, person)]
+        return self.actions(ends=held_positions) if person != self._actor.id else []
 
     def undo_departure_actions(self, person: Person) -> list[str]:
-        """Undoing a departure restores the positions and orders that it ended."""
+        """Return the actions for undoing a departure, which restores the positions and orders that it ended."""
         if person.left_at is None:
             return []
         rows = ended_by_leave(self._session, person)
         orders = [row.position for row in rows if isinstance(row, ActingOrder)]
-        held = [row.position for row in rows if isinstance(row, Holding)]
-        return self.actions(begins=held, orders=orders or None, gaining=[person.id])
+        held_positions = [row.position for row in rows if isinstance(row, Holding)]
+        return self.actions(begins=held_positions, orders=orders or None, gaining=[person.id])
 
-    def undo_end_actions(self, holding: Holding) -> list[str]:
-        """Undoing an end also cancels the position to which the person was transferred."""
-        cancelled = [row.position for row in moved_to(self._session, holding)]
-        return self.actions(begins=[holding.position], ends=cancelled or None, gaining=[holding.person_id])
+    def undo_end_actions(self, appointment: Holding) -> list[str]:
+        """Return the actions for undoing an end, which also cancels the position that the person was transferred to."""
+        cancelled = [row.position for row in moved_to(self._session, appointment)]
+        return self.actions(begins=[appointment.position], ends=cancelled or None, gaining=[appointment.person_id])
 
-    def undo_appointment_actions(self, holding: Holding) -> list[str]:
-        """Undoing an appointment also restores the position from which the person was transferred."""
-        restored = [row.position for row in moved_from(self._session, holding)]
-        return self.actions(begins=restored or None, ends=[holding.position], gaining=[holding.person_id])
+    def undo_appointment_actions(self, appointment: Holding) -> list[str]:
+        """Return the actions for undoing an appointment, which also restores the position before a transfer."""
+        restored = [row.position for row in moved_from(self._session, appointment)]
+        return self.actions(begins=restored or None, ends=[appointment.position], gaining=[appointment.person_id])
 
-    def import_actions(self, found: Proposal) -> list[str]:
-        """A staff list counts as every action that one of its rows counts as."""
-        written = [term for term in found.terms if term.written_from(self._now)]
+    def import_actions(self, proposal: Proposal) -> list[str]:
+        """Return every action that any row of a staff import counts as."""
+        new_terms = [term for term in proposal.terms if term.written_from(self._now)]
         ended = [
-            *(one for one in found.gone if one.id in found.ending),
-            *found.followed,
-            *(term.known for term in found.terms if Change.ENDS in term.changes),
-            *(term.gives_up for term in found.terms),
+            *(term for term in proposal.gone if term.id in proposal.ending),
+            *proposal.followed,
+            *(term.known for term in proposal.terms if Change.ENDS in term.changes),
+            *(term.gives_up for term in proposal.terms),
         ]
-        ends = [one.position for one in ended if one is not None]
-        only_ends = ends and not (written or found.offices or any(Change.TITLE in one.changes for one in found.terms))
-        of_terms = self.actions(
-            begins=None if only_ends else [term.position for term in written],
+        ends = [term.position for term in ended if term is not None]
+        only_ends = ends and not (
+            new_terms or proposal.offices or any(Change.TITLE in term.changes for term in proposal.terms)
+        )
+        term_actions = self.actions(
+            begins=None if only_ends else [term.position for term in new_terms],
             ends=ends or None,
-            gaining=[term.who.person.id for term in written if term.who.person],
+            gaining=[term.who.person.id for term in new_terms if term.who.person],
         )
         renamed, readdressed = (
-            [one.person.id for one in found.people if one.person and field in differs(one)]
+            [listed.person.id for listed in proposal.people if listed.person and field in differs(listed)]
             for field in ("name", "email")
         )
-        return [*dict.fromkeys([*self.rename_actions(renamed), *of_terms, *self.address_actions(readdressed)])]
+        return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.address_actions(readdressed)])]
 
     @cached_property
     def _own_positions(self) -> Sequence[str] | None:
@@ -186,14 +195,14 @@ class StaffingRules:
         if self._actor.capacity and split_capacity(self._actor.capacity)[1] is None:
             return None
         capacities = capacities_of(self._session, self._actor.id, self._now)
-        own = [one.position for one in capacities if one.order is None]
-        return own if len(own) < len(capacities) else None
+        held_positions = [capacity.position for capacity in capacities if capacity.order is None]
+        return held_positions if len(held_positions) < len(capacities) else None
 
     def _positions_of(self, people: Collection[str], *tables: type[Holding | ActingOrder]) -> set[str]:
         """Return the present and future positions of people other than the actor."""
         others = set(people) - {self._actor.id}
-        found: set[str] = set()
+        positions: set[str] = set()
         for table in tables if others else ():
-            theirs = select(table.position).where(table.person_id.in_(others), overlaps(table, self._now, None))
-            found.update(self._session.scalars(theirs))
-        return found
+            query = select(table.position).where(table.person_id.in_(others), overlaps(table, self._now, None))
+            positions.update(self._session.scalars(query))
+        return positions

@@ -48,8 +48,8 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
 
     @override
     def apply(self, uow: UnitOfWork) -> dt.date:
-        begins = max(self.start, day_of(uow.now))
-        start = moment_of(begins, dt.time())
+        first_day = max(self.start, day_of(uow.now))
+        start = moment_of(first_day, dt.time())
         change_rule(
             uow.session,
             self.role,
@@ -60,7 +60,7 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
             actor=uow.actor,
             now=uow.now,
         )
-        return begins
+        return first_day
 
 
 def _roles(roles: Sequence[str]) -> tuple[Value, ...]:

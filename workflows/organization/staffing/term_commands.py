@@ -46,22 +46,22 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def term_fields(holding: Holding) -> dict[str, object]:
+def term_fields(appointment: Holding) -> dict[str, object]:
     """Return the present values of the fields that `CorrectTerm` edits."""
-    return {"title": holding.title, "start": day_of(holding.valid_from), "end": last_day(holding.valid_to)}
+    return {"title": appointment.title, "start": day_of(appointment.valid_from), "end": last_day(appointment.valid_to)}
 
 
-def term_changed_by(session: Session, holding: Holding, name: str) -> str | None:
+def term_changed_by(session: Session, appointment: Holding, name: str) -> str | None:
     """Return who last changed one of the `term_fields`."""
-    if name == "end" and holding.ended_by is not None:
-        return holding.ended_by
+    if name == "end" and appointment.ended_by is not None:
+        return appointment.ended_by
     column = {"start": "valid_from", "end": "valid_to"}.get(name, name)
-    return last_corrected_by(session, get_person(session, holding.person_id), column)
+    return last_corrected_by(session, get_person(session, appointment.person_id), column)
 
 
 @dataclass(frozen=True, slots=True)
 class EndTerm(StaffingCommand[bool]):
-    """End a holding or an acting order now. The result is false if it had not begun, and so was cancelled."""
+    """End an appointment or an acting order now. The result is false if it had not begun, and so was cancelled."""
 
     kind: ClassVar[str] = "end_term"
     covers: ClassVar[tuple[str, ...]] = ("dismiss",)
@@ -72,10 +72,10 @@ class EndTerm(StaffingCommand[bool]):
 
     def row(self, session: Session) -> Holding | ActingOrder:
         """Return the term, or raise `UnknownRecord`."""
-        found = session.get(ActingOrder, self.term) if self.is_order else get_holding(session, self.term)
-        if found is None:
+        term = session.get(ActingOrder, self.term) if self.is_order else get_holding(session, self.term)
+        if term is None:
             raise UnknownRecord(order=self.term)
-        return found
+        return term
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -84,57 +84,57 @@ class EndTerm(StaffingCommand[bool]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        row, rules = self.row(uow.session), StaffingRules(uow)
-        could_issue_alone = self.is_order and not rules.actions(orders=[row.position])
-        is_over = row.valid_to is not None and row.valid_to <= uow.now
-        if could_issue_alone or is_over or row.person_id == uow.actor.id:
+        term, rules = self.row(uow.session), StaffingRules(uow)
+        could_issue_alone = self.is_order and not rules.actions(orders=[term.position])
+        is_over = term.valid_to is not None and term.valid_to <= uow.now
+        if could_issue_alone or is_over or term.person_id == uow.actor.id:
             return ()
-        return rules.actions(ends=[row.position])
+        return rules.actions(ends=[term.position])
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
-        row = self.row(session)
-        return row.position, row.person_id
+        term = self.row(session)
+        return term.position, term.person_id
 
     @override
     def apply(self, uow: UnitOfWork, /) -> bool:
-        row = self.row(uow.session)
-        end = max(row.valid_from, uow.now)
-        if isinstance(row, Holding):
-            end_holding(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
-            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
+        term = self.row(uow.session)
+        end = max(term.valid_from, uow.now)
+        if isinstance(term, Holding):
+            end_holding(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
+            STAFF_NOTIFIER.get().dismissed(uow, term, approver=approver_of(uow.session))
         else:
-            withdraw_order(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
-            STAFF_NOTIFIER.get().acting_ended(uow.session, row, by=uow.actor.id, now=uow.now)
+            withdraw_order(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
+            STAFF_NOTIFIER.get().acting_ended(uow.session, term, by=uow.actor.id, now=uow.now)
         return end == uow.now
 
 
 @dataclass(frozen=True, slots=True)
 class HoldingCommand(StaffingCommand[Result]):
-    """Changes one holding. The actor must manage its person and staff its position."""
+    """Changes one appointment, whose id is `holding`. The actor must manage its person and staff its position."""
 
     holding: int
 
     def row(self, session: Session) -> Holding:
-        """Return the holding, or raise `UnknownRecord`."""
+        """Return the appointment, or raise `UnknownRecord`."""
         return get_holding(session, self.holding)
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
-        row, rules = self.row(uow.session), StaffingRules(uow)
-        rules.lock_person(row.person_id)
-        rules.require(rules.may_change(row))
-        uow.session.refresh(row, with_for_update=True)
+        appointment, rules = self.row(uow.session), StaffingRules(uow)
+        rules.lock_person(appointment.person_id)
+        rules.require(rules.may_change(appointment))
+        uow.session.refresh(appointment, with_for_update=True)
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
-        row = self.row(session)
-        return row.position, row.person_id
+        appointment = self.row(session)
+        return appointment.position, appointment.person_id
 
 
 @dataclass(frozen=True)
 class TransferPerson(HoldingCommand[Appointed]):
-    """End a holding, and appoint its person to another position from the same moment."""
+    """End an appointment, and appoint its person to another position from the same moment."""
 
     kind: ClassVar[str] = "transfer_person"
 
@@ -153,8 +153,10 @@ class TransferPerson(HoldingCommand[Appointed]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        row = self.row(uow.session)
-        return StaffingRules(uow).actions(begins=[self.position], ends=[row.position], gaining=[row.person_id])
+        appointment = self.row(uow.session)
+        return StaffingRules(uow).actions(
+            begins=[self.position], ends=[appointment.position], gaining=[appointment.person_id]
+        )
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
@@ -165,15 +167,21 @@ class TransferPerson(HoldingCommand[Appointed]):
         person = self.row(uow.session).person_id
         start = first_moment(uow.session, self.position, person, begins(self.start))
         move(
-            uow.session, self.holding, self.position, at=start, title=self.title, reason=self.reason, actor=uow.actor,
+            uow.session,
+            self.holding,
+            self.position,
+            at=start,
+            title=self.title,
+            reason=self.reason,
+            actor=uow.actor,
             now=uow.now,
-        )  # fmt: skip
+        )
         return Appointed(person, start)
 
 
 @dataclass(frozen=True, slots=True)
 class CorrectTerm(HoldingCommand[None]):
-    """Correct the dates and the job title of a holding."""
+    """Correct the dates and the job title of an appointment."""
 
     kind: ClassVar[str] = "correct_term"
 
@@ -185,16 +193,16 @@ class CorrectTerm(HoldingCommand[None]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        row = self.row(uow.session)
-        start, end, _title = self._wanted(uow.session, row)
-        ends_later = row.valid_to is not None and (end is None or end > row.valid_to)
-        ends_earlier = end != row.valid_to and not ends_later
-        gaining = [row.person_id] if start < row.valid_from or ends_later else []
-        if start > row.valid_from and (predecessor := gives_way_to(uow.session, row)):
+        appointment = self.row(uow.session)
+        start, end, _title = self._wanted(uow.session, appointment)
+        ends_later = appointment.valid_to is not None and (end is None or end > appointment.valid_to)
+        ends_earlier = end != appointment.valid_to and not ends_later
+        gaining = [appointment.person_id] if start < appointment.valid_from or ends_later else []
+        if start > appointment.valid_from and (predecessor := gives_way_to(uow.session, appointment)):
             gaining.append(predecessor.person_id)
-        here, loses = [row.position], start > row.valid_from or ends_earlier
+        positions, is_shortened = [appointment.position], start > appointment.valid_from or ends_earlier
         return StaffingRules(uow).actions(
-            begins=here if gaining else None, ends=here if loses else None, gaining=gaining
+            begins=positions if gaining else None, ends=positions if is_shortened else None, gaining=gaining
         )
 
     @override
@@ -211,22 +219,24 @@ class CorrectTerm(HoldingCommand[None]):
             now=uow.now,
         )
 
-    def _wanted(self, session: Session, row: Holding) -> tuple[dt.datetime, dt.datetime | None, str]:
+    def _wanted(self, session: Session, appointment: Holding) -> tuple[dt.datetime, dt.datetime | None, str]:
         """Return the new start, end and title. A day that stays the same keeps its time of day."""
-        changed_by = partial(term_changed_by, session, row)
-        typed, present = {"title": self.title, "start": self.start, "end": self.end}, term_fields(row)
-        edited = {one for one in edited_fields(typed, present, self.shown, changed_by) if typed[one] != present[one]}
+        changed_by = partial(term_changed_by, session, appointment)
+        typed, present = {"title": self.title, "start": self.start, "end": self.end}, term_fields(appointment)
+        edited = {
+            name for name in edited_fields(typed, present, self.shown, changed_by) if typed[name] != present[name]
+        }
         end = ends(self.end) if self.end else None
         return (
-            begins(self.start) if "start" in edited else row.valid_from,
-            end if "end" in edited else row.valid_to,
-            self.title if "title" in edited else row.title,
+            begins(self.start) if "start" in edited else appointment.valid_from,
+            end if "end" in edited else appointment.valid_to,
+            self.title if "title" in edited else appointment.title,
         )
 
 
 @dataclass(frozen=True)
 class UndoEnd(HoldingCommand[None]):
-    """Let a holding continue as if nobody had ended it."""
+    """Let an appointment continue as if nobody had ended it."""
 
     kind: ClassVar[str] = "undo_end_of_term"
 
@@ -273,14 +283,14 @@ class UndoAppointment(HoldingCommand[EarlierPositions]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> EarlierPositions:
-        row = self.row(uow.session)
-        was_over = row.valid_to is not None and row.valid_to <= uow.now
+        appointment = self.row(uow.session)
+        was_over = appointment.valid_to is not None and appointment.valid_to <= uow.now
         restored, occupied = take_back_appointment(
-            uow.session, row.id, reason=self.reason, actor=uow.actor, now=uow.now
+            uow.session, appointment.id, reason=self.reason, actor=uow.actor, now=uow.now
         )
         if not was_over:
-            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
-        return EarlierPositions([one.position for one in restored], [one.position for one in occupied])
+            STAFF_NOTIFIER.get().dismissed(uow, appointment, approver=approver_of(uow.session))
+        return EarlierPositions([earlier.position for earlier in restored], [earlier.position for earlier in occupied])
 
 
 @dataclass(frozen=True, slots=True)
@@ -304,10 +314,12 @@ class CloseOffice(StaffingCommand[None]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        there = select(Position.code).where(Position.unit == self.unit)
+        office_positions = select(Position.code).where(Position.unit == self.unit)
         staffed: list[str] = []
         for table in (Holding, ActingOrder):
-            open_terms = select(table.position).where(table.position.in_(there), overlaps(table, uow.now, None))
+            open_terms = select(table.position).where(
+                table.position.in_(office_positions), overlaps(table, uow.now, None)
+            )
             staffed += uow.session.scalars(open_terms.distinct())
         return StaffingRules(uow).actions(ends=staffed or None)
 

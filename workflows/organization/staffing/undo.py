@@ -52,21 +52,21 @@ class UndoStaffImport(UndoImport):
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "acting_order", "account_access")
 
     @override
-    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        uow.session.get_one(Unit, stored.scope, with_for_update=True)
+    def authorize(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
+        uow.session.get_one(Unit, stored_import.scope, with_for_update=True)
         if uow.actor.id != SYSTEM.id:
             rules = StaffingRules(uow)
-            rules.require(rules.heads(stored.scope))
+            rules.require(rules.heads(stored_import.scope))
             rules.require(
-                *map(rules.may_staff, {row.position for row in _rows(uow, stored) if isinstance(row, Holding)})
+                *map(rules.may_staff, {row.position for row in _rows(uow, stored_import) if isinstance(row, Holding)})
             )
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         """Count the action for which the import was approved, and each change in both directions."""
-        stored, rules = self.stored(uow), StaffingRules(uow)
-        rows, request = _rows(uow, stored), record_of(stored, StaffRecord).request
-        redated = [row for row, one in rows.items() if set(one.before) != {"title"}]
+        stored_import, rules = self.stored(uow), StaffingRules(uow)
+        rows, request = _rows(uow, stored_import), record_of(stored_import, StaffRecord).request
+        redated = [row for row, written in rows.items() if set(written.before) != {"title"}]
         positions = {row.position for row in redated if isinstance(row, Holding)}
         orders = {row.position for row in redated if isinstance(row, ActingOrder) and row.absence_id is None}
         resuming = {row.person_id for row in redated if isinstance(row, Term) and rows[row].before}
@@ -78,15 +78,15 @@ class UndoStaffImport(UndoImport):
         ]
 
     @override
-    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        record = record_of(stored, StaffRecord)
+    def dependencies(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Iterable[Dependency]:
+        record = record_of(stored_import, StaffRecord)
         if not record.rows:
             raise NothingToUndo
-        return staff_dependencies(uow, stored, record, written_rows(uow.session, record))
+        return staff_dependencies(uow, stored_import, record, written_rows(uow.session, record))
 
     @override
-    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        terms = (row for row in _rows(uow, stored) if isinstance(row, Holding))
+    def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> dict[str, str]:
+        terms = (row for row in _rows(uow, stored_import) if isinstance(row, Holding))
         return {str(row.id): get_person(uow.session, row.person_id).name for row in terms}
 
     @override
@@ -94,8 +94,8 @@ class UndoStaffImport(UndoImport):
         return register_differences(uow, self.apply)
 
     @override
-    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        session, rows = uow.session, _rows(uow, stored)
+    def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
+        session, rows = uow.session, _rows(uow, stored_import)
         guard(session, uow.actor, "appoint", "dismiss")
         for row, written in rows.items():
             if written.before:
@@ -103,24 +103,24 @@ class UndoStaffImport(UndoImport):
             else:
                 _remove(uow, row)
         session.flush()
-        resumed = [row for row, one in rows.items() if isinstance(row, Holding) and "valid_to" in one.before]
+        resumed = [row for row, written in rows.items() if isinstance(row, Holding) and "valid_to" in written.before]
         require_unused(_conflicts(uow, resumed))
-        announce_offices(uow, stored.scope)
+        announce_offices(uow, stored_import.scope)
         if accounts := connected_accounts(session):
             accounts.revoke_links(
-                uow, [row.id for row, one in rows.items() if isinstance(row, Person) and not one.before]
+                uow, [row.id for row, written in rows.items() if isinstance(row, Person) and not written.before]
             )
         update_accounts(uow, renamed=_with_changed(rows, "name"), readdressed=_with_changed(rows, "email"))
         if self.operator:
-            keep_operator(session, stored.scope, self.operator, actor=uow.actor, now=uow.now)
+            keep_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
 
 
-def _rows(uow: UnitOfWork, stored: StoredImport) -> dict[Row, WrittenRow]:
-    return written_rows(uow.session, record_of(stored, StaffRecord))
+def _rows(uow: UnitOfWork, stored_import: StoredImport) -> dict[Row, WrittenRow]:
+    return written_rows(uow.session, record_of(stored_import, StaffRecord))
 
 
 def _with_changed(rows: Mapping[Row, WrittenRow], column: str) -> list[str]:
-    return [one.key for one in rows.values() if column in one.before]
+    return [written.key for written in rows.values() if column in written.before]
 
 
 def _correct(uow: UnitOfWork, row: Unit | Person | Holding, values: Mapping[str, object]) -> None:
@@ -128,6 +128,7 @@ def _correct(uow: UnitOfWork, row: Unit | Person | Holding, values: Mapping[str,
 
 
 def _remove(uow: UnitOfWork, row: Row) -> None:
+    """Retire a row that the import added: close the office, mark the person as left, or cancel the term."""
     if isinstance(row, Unit):
         _correct(uow, row, {"closed_at": uow.now})
     elif isinstance(row, Person):
@@ -142,8 +143,8 @@ def _restore(uow: UnitOfWork, row: Row, before: Mapping[str, Any]) -> None:
         return
     if isinstance(row, Holding) and "title" in before:
         _correct(uow, row, {"title": before["title"]})
-    how = How.TAKEN_BACK if "valid_to" in before else How.SUBSTITUTE
-    with changing(row, how, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
+    change_kind = How.TAKEN_BACK if "valid_to" in before else How.SUBSTITUTE
+    with changing(row, change_kind, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
         for column in sorted(before):  # ended_at resets ended_request_id, so it comes first
             setattr(row, column, before[column])
     if "valid_to" in before and not isinstance(row, Absence):
@@ -151,7 +152,7 @@ def _restore(uow: UnitOfWork, row: Row, before: Mapping[str, Any]) -> None:
 
 
 def _conflicts(uow: UnitOfWork, resumed: Sequence[Holding]) -> Iterator[Dependency]:
-    """Yield who occupies the position of a resumed term by now, or the office that has closed."""
+    """Yield a dependency for each resumed appointment whose position is now taken or whose office has closed."""
     for row in resumed:
         try:
             check_free(

@@ -33,56 +33,57 @@ _LOGS: Final = ("bpm_history", "content_change", "opinion_act", "clock_event")
 
 
 def staff_dependencies(
-    uow: UnitOfWork, stored: StoredImport, record: StaffRecord, rows: Mapping[Row, WrittenRow]
+    uow: UnitOfWork, stored_import: StoredImport, record: StaffRecord, rows: Mapping[Row, WrittenRow]
 ) -> list[Dependency]:
     """Return the dependencies under the names of the people and offices concerned."""
-    session, since = uow.session, stored.applied_at or uow.now
+    session, since = uow.session, stored_import.applied_at or uow.now
     added = [row for row, written in rows.items() if not written.before]
     terms = [row for row in added if isinstance(row, Holding)]
-    found = [
+    uses = [
         *((Use.SIGNED_IN, person) for person in sorted(account_users(session, record.without_account))),
         *((Use.ACTED, person) for person in _actors(session, terms, since)),
         *((Use.HAS_TASKS, person) for person in _assignees(uow, terms)),
         *((Use.EDITED, key) for key in _edited(session, rows)),
         *((Use.APPOINTED, person) for person in _appointed(session, rows, since)),
-        *used_offices(uow, stored.scope, {row.code for row in added if isinstance(row, Unit)}),
+        *used_offices(uow, stored_import.scope, {row.code for row in added if isinstance(row, Unit)}),
     ]
-    people = session.execute(select(Person.id, Person.name).where(Person.id.in_({key for _use, key in found})))
-    names = {one.id: one.name for one in people} | {row.code: row.name_th for row in rows if isinstance(row, Unit)}
-    return [Dependency(use, names[key]) for use, key in found]
+    people = session.execute(select(Person.id, Person.name).where(Person.id.in_({key for _use, key in uses})))
+    names = {row.id: row.name for row in people} | {row.code: row.name_th for row in rows if isinstance(row, Unit)}
+    return [Dependency(use, names[key]) for use, key in uses]
 
 
 def _edited(session: Session, rows: Mapping[Row, WrittenRow]) -> Iterator[str]:
+    """Yield the keys of the people and offices whose imported rows have been changed since."""
     for row, written in rows.items():
         is_cancelled = isinstance(row, Term) and not written.before and row.valid_to == row.valid_from
         if digest(row, written.before) != written.digest and not is_cancelled:
             yield row.person_id if isinstance(row, Term) else written.key
     # A term cannot resume beyond a departure that was recorded later.
-    returning = {one.key for one in rows.values() if "left_at" in one.before}
+    returning = {written.key for written in rows.values() if "left_at" in written.before}
     ends = [
-        (row.person_id, one.before["valid_to"])
-        for row, one in rows.items()
-        if isinstance(row, Term) and "valid_to" in one.before
+        (row.person_id, written.before["valid_to"])
+        for row, written in rows.items()
+        if isinstance(row, Term) and "valid_to" in written.before
     ]
     people = select(Person.id, Person.left_at).where(Person.id.in_({person for person, _end in ends} - returning))
-    left = {person: at for person, at in session.execute(people) if at is not None}
-    yield from (person for person, end in ends if person in left and (end is None or end > left[person]))
+    departures = {person: at for person, at in session.execute(people) if at is not None}
+    yield from (person for person, end in ends if person in departures and (end is None or end > departures[person]))
 
 
 def _actors(session: Session, terms: Sequence[Holding], since: dt.datetime) -> Iterator[str]:
     """Yield the people who have acted in an imported position."""
     for name in _LOGS:
         log = Base.metadata.tables[name].c
-        theirs = (
-            log.actor.in_({one.person_id for one in terms}),
+        conditions = (
+            log.actor.in_({term.person_id for term in terms}),
             log.actor != literal(SYSTEM.id, literal_execute=True),
         )  # matches a partial index
-        query = select(log.actor, log.capacity, func.max(log.at)).where(*theirs, log.at >= since)
-        last = {
+        query = select(log.actor, log.capacity, func.max(log.at)).where(*conditions, log.at >= since)
+        last_action_at = {
             (actor, capacity): at for actor, capacity, at in session.execute(query.group_by(log.actor, log.capacity))
         }
         for term in terms:
-            at = last.get((term.person_id, term.position)) or last.get((term.person_id, ""))
+            at = last_action_at.get((term.person_id, term.position)) or last_action_at.get((term.person_id, ""))
             if at is not None and at >= term.valid_from and (term.valid_to is None or term.valid_to > since):
                 yield term.person_id
 
@@ -90,13 +91,15 @@ def _actors(session: Session, terms: Sequence[Holding], since: dt.datetime) -> I
 def _assignees(uow: UnitOfWork, terms: Sequence[Holding]) -> Iterator[str]:
     """Yield the people who hold open tasks in an imported position."""
     task = Base.metadata.tables["bpm_task"].c
-    current = [one for one in terms if one.valid_from <= uow.now and (one.valid_to is None or one.valid_to > uow.now)]
-    theirs = task.state == TaskState.ASSIGNED, task.assignee.in_({one.person_id for one in current})
-    busy = set(uow.session.scalars(select(task.assignee).where(*theirs).distinct()))
+    current = [
+        term for term in terms if term.valid_from <= uow.now and (term.valid_to is None or term.valid_to > uow.now)
+    ]
+    conditions = task.state == TaskState.ASSIGNED, task.assignee.in_({term.person_id for term in current})
+    busy = set(uow.session.scalars(select(task.assignee).where(*conditions).distinct()))
     yield from (
-        one.person_id
-        for one in current
-        if one.person_id in busy and any(tasks_of(uow, one.person_id, position=one.position))
+        term.person_id
+        for term in current
+        if term.person_id in busy and any(tasks_of(uow, term.person_id, position=term.position))
     )
 
 
@@ -106,27 +109,30 @@ def _appointed(session: Session, rows: Mapping[Row, WrittenRow], since: dt.datet
     people = {row.id for row in added if isinstance(row, Person)}
     holders = {row.person_id for row in added if isinstance(row, Holding)}
     positions = select(Position.code).where(Position.unit.in_([row.code for row in added if isinstance(row, Unit)]))
-    ordered = {row.position for row in rows if isinstance(row, ActingOrder)}
+    order_positions = {row.position for row in rows if isinstance(row, ActingOrder)}
     absent = {row.person_id for row in rows if isinstance(row, Absence)}
     conditions: Mapping[type[Term], ColumnElement[bool]] = {
         Holding: Holding.person_id.in_(people) | Holding.position.in_(positions),
         ActingOrder: ActingOrder.person_id.in_(holders)
         | ActingOrder.position.in_(positions)
-        | ActingOrder.position.in_(ordered),
+        | ActingOrder.position.in_(order_positions),
         Absence: Absence.person_id.in_(people | absent) | Absence.substitute_id.in_(holders),
     }
     for table, condition in conditions.items():
         in_effect = table.valid_to.is_(None) | (table.valid_to > table.valid_from)
-        own = {row.id for row in rows if isinstance(row, table)}
+        imported_ids = {row.id for row in rows if isinstance(row, table)}
         later = select(table.id, table.person_id).where(condition, in_effect, table.recorded_at >= since)
-        yield from (person for key, person in session.execute(later.order_by(table.id)) if key not in own)
+        yield from (person for key, person in session.execute(later.order_by(table.id)) if key not in imported_ids)
 
 
 def used_offices(uow: UnitOfWork, province: str, offices: set[str]) -> Iterator[tuple[Use, str]]:
     """Yield the new offices that have open tasks, or that a plan of the province or a cluster names."""
     if not offices:
         return
-    positions = {one.code: one.unit for one in uow.session.scalars(select(Position).where(Position.unit.in_(offices)))}
+    positions = {
+        position.code: position.unit
+        for position in uow.session.scalars(select(Position).where(Position.unit.in_(offices)))
+    }
     for task in uow.tasks.find(TaskFilter(candidate_groups=list(positions))):
-        yield from ((Use.HAS_TASKS, positions[one]) for one in task.candidate_groups if one in positions)
+        yield from ((Use.HAS_TASKS, positions[position]) for position in task.candidate_groups if position in positions)
     yield from ((Use.LINKED, code) for code in OFFICES_IN_PLANS.get()(uow.session, province) if code in offices)

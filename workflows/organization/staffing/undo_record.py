@@ -40,12 +40,12 @@ _END_DETAILS: Final = ("ended_by", "ended_at", "end_reason", "was_until", "acted
 
 
 @contextmanager
-def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
+def recording_staff(uow: UnitOfWork, stored_import: StoredImport) -> Iterator[None]:
     """Record in an import what the block writes to the register."""
     session = uow.session
     added: dict[Row, dict[str, Any]] = {}
     changed: dict[Row, dict[str, Any]] = {}
-    reusable = set(undone_people(session, stored.scope))
+    reusable = set(undone_people(session, stored_import.scope))
 
     def collect(*_flush: object) -> None:
         added.update({row: {} for row in session.new if isinstance(row, Row)})
@@ -66,18 +66,20 @@ def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
     rows = [WrittenRow(row.__tablename__, _key(row), old, digest(row, old)) for row, old in (changed | added).items()]
     readdressed = {row.id for row, old in changed.items() if isinstance(row, Person) and "email" in old}
     people = {row.id for row in added if isinstance(row, Person)} | (readdressed - account_users(session, readdressed))
-    stored.undo = dump(StaffRecord(rows, sorted(people), running_request()))
+    stored_import.undo = dump(StaffRecord(rows, sorted(people), running_request()))
 
 
 def written_rows(session: Session, record: StaffRecord) -> dict[Row, WrittenRow]:
     """Lock and return the rows of a record."""
-    found: dict[Row, WrittenRow] = {}
+    locked_rows: dict[Row, WrittenRow] = {}
     for table in _COMPARED:
-        if written := {one.key: one for one in record.rows if one.table == table.__tablename__}:
+        if written := {
+            written_row.key: written_row for written_row in record.rows if written_row.table == table.__tablename__
+        }:
             key = table.__mapper__.primary_key[0]
             rows: Iterable[Any] = session.scalars(select(table).where(key.in_(written)).order_by(key).with_for_update())
-            found |= {row: written[_key(row)] for row in rows}
-    return found
+            locked_rows |= {row: written[_key(row)] for row in rows}
+    return locked_rows
 
 
 def erase_records(session: Session, person: str) -> None:
@@ -89,8 +91,8 @@ def erase_records(session: Session, person: str) -> None:
 def digest(row: Row, changed: Collection[str]) -> str:
     """Return a hash of the present values of the changed columns, or of all columns of a new row."""
     values = (getattr(row, name) for name in _COMPARED[type(row)] if not changed or name in changed)
-    plain = [one.astimezone(dt.UTC) if isinstance(one, dt.datetime) else one for one in values]
-    return hashlib.sha256(dump(plain).encode()).hexdigest()[:16]
+    normalized = [value.astimezone(dt.UTC) if isinstance(value, dt.datetime) else value for value in values]
+    return hashlib.sha256(dump(normalized).encode()).hexdigest()[:16]
 
 
 def _key(row: Row) -> str | int:
@@ -99,4 +101,4 @@ def _key(row: Row) -> str | int:
 
 def _earlier_values(row: Row) -> dict[str, Any]:
     histories = {name: get_history(row, name) for name in (*_COMPARED[type(row)], *_END_DETAILS) if hasattr(row, name)}
-    return {name: next(iter(one.deleted), None) for name, one in histories.items() if one.has_changes()}
+    return {name: next(iter(history.deleted), None) for name, history in histories.items() if history.has_changes()}

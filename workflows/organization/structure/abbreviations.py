@@ -1,4 +1,4 @@
-"""How offices are shortened, and what is meant: สสจ.น่าน is สำนักงานสาธารณสุขจังหวัดน่าน."""
+"""Expands the abbreviations of offices. For example, สสจ.น่าน is สำนักงานสาธารณสุขจังหวัดน่าน."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _PROVINCIAL: Final[Mapping[str, str]] = {
     "ทกจ": "การท่องเที่ยวและกีฬา",
     "ทสจ": "ทรัพยากรธรรมชาติและสิ่งแวดล้อม",
 }
-"""Of offices of the state at a province: สำนักงาน… จังหวัด."""
+"""Abbreviations of state offices in a province. Each expands to สำนักงาน…จังหวัด around the given text."""
 
 _OTHERS: Final[Mapping[str, str]] = {
     "กอ.รมน": "กองอำนวยการรักษาความมั่นคงภายใน",
@@ -68,7 +68,7 @@ def _dotted(short: str) -> str:
 
 _BEGINS: Final = r"(?:(?<=^)|(?<=[\s(/.]))"
 _FORMS: Final = "|".join(_dotted(short) for short in sorted(_WORDS, key=len, reverse=True))
-# What follows must not go on as a word would: "ทน" is not "ทนาย".
+# An abbreviation must not be the start of a longer word: "ทน" does not match "ทนาย".
 _SHORT: Final = re.compile(rf"{_BEGINS}(?:สำนักงาน\s*)?({_FORMS})(?:\.\s*|(?=\s|$|\)|จังหวัด|จ\.))\s*")
 _LETTERS: Final = {short.replace(".", ""): full for short, full in _WORDS.items()}
 _OFFICE: Final = re.compile(r"สนง\.?\s*")
@@ -79,8 +79,8 @@ _IN_BRACKETS: Final = re.compile(rf"\s*\((?:{_FORMS})\.?\s*\)")
 
 
 def in_full(text: str) -> str:
-    """Return the words of an office without abbreviations: `สนง.เกษตร จ.น่าน` → `สำนักงานเกษตร จังหวัดน่าน`."""
+    """Return an office's name without abbreviations: `สนง.เกษตร จ.น่าน` → `สำนักงานเกษตร จังหวัดน่าน`."""
     text = _OFFICE.sub("สำนักงาน", _IN_BRACKETS.sub("", text))
-    text = _SHORT.sub(lambda found: _LETTERS[re.sub(r"[.\s]", "", found[1])], text)
+    text = _SHORT.sub(lambda match: _LETTERS[re.sub(r"[.\s]", "", match[1])], text)
     text = _DISTRICT.sub("อำเภอ", _PROVINCE.sub("จังหวัด", text))
     return _TWICE.sub(r"\1", text).strip()

@@ -1,4 +1,4 @@
-"""Whose days off and working hours a unit has."""
+"""Finds the areas whose holidays and working hours apply to a unit."""
 
 from __future__ import annotations
 
@@ -9,6 +9,6 @@ from workflows.organization.geography import areas_or_nation
 
 
 def areas_of(session: Session, unit: str) -> tuple[str, ...]:
-    """Return the areas whose days off and working hours a unit has; itself, too, where it has hours of its own."""
+    """Return the areas whose holidays and working hours apply to a unit, and the unit if it has its own hours."""
     areas = areas_or_nation(unit)
     return areas if unit in areas or unit not in own_hours(session) else (*areas, unit)

@@ -11,18 +11,18 @@ from workflows.organization.geography import provinces
 class District:
     """A district, with its office as a unit of the organisation."""
 
-    code: str  # of the office: TH-52-5201, province and official code
+    code: str  # the office's code, such as TH-52-5201: the province and the official district code
     name_th: str  # ที่ว่าการอำเภอเมืองลำปาง
     name_en: str
 
 
 def districts_of(province: str) -> list[District]:
-    """Return the districts of a province in the order of their codes; none for what is no province of ours."""
+    """Return the districts of a province in the order of their codes, or an empty list for an unknown province."""
     from geothai import districts
 
     if province not in provinces():
         return []
     return [
-        District(f"{province}-{found.code}", f"ที่ว่าการอำเภอ{found.name_th}", f"{found.name_en} District Office")
-        for found in districts(province.removeprefix("TH-"))
+        District(f"{province}-{district.code}", f"ที่ว่าการอำเภอ{district.name_th}", f"{district.name_en} District Office")
+        for district in districts(province.removeprefix("TH-"))
     ]

@@ -1,4 +1,4 @@
-"""Whom an installation serves, which bodies are therefore external, and when each unit adopted it."""
+"""Records which units an installation serves, which bodies are external to it, and when each unit adopted it."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def served(session: Session) -> str:
 
 
 def served_at(session: Session, at: dt.datetime) -> str:
-    """Return whom the installation served at a moment."""
+    """Return the code of the unit that the installation served at a moment."""
     changes = select(ScopeChange.serves).where(ScopeChange.at <= at)
     return session.scalar(changes.order_by(ScopeChange.id.desc()).limit(1)) or NATION
 
@@ -56,7 +56,7 @@ def planner_of(unit: str) -> str:
 
 
 def is_own_planner(session: Session, groups: Collection[str]) -> bool:
-    """Tell whether one of these positions plans for the served unit. A national installation has no such position."""
+    """Return whether one of these positions plans for the served unit. A national installation has no such position."""
     unit = served(session)
     return unit != NATION and planner_of(unit) in groups
 
@@ -76,7 +76,7 @@ def served_units(session: Session, at: dt.datetime) -> frozenset[str] | None:
 
 
 def is_external(session: Session, unit: str, at: dt.datetime) -> bool:
-    """Tell whether a unit works outside this installation. An office belongs to its province."""
+    """Return whether a unit works outside this installation. An office belongs to its province."""
     units = served_units(session, at)
     return units is not None and (province_of(unit) or unit) not in units
 
@@ -85,13 +85,13 @@ def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
     """Return the condition that hides the empty posts of external national bodies."""
     if served(session) == NATION:
         return true()
-    held = select(Holding.id).where(Holding.position == Position.code, covers(Holding, at)).exists()
-    own = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
-    return (Position.unit != NATION) | own | held
+    has_holder = select(Holding.id).where(Holding.position == Position.code, covers(Holding, at)).exists()
+    is_local_role = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
+    return (Position.unit != NATION) | is_local_role | has_holder
 
 
 def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> bool:
-    """Set whom the installation serves, and return whether that is a change. Open tasks are not touched.
+    """Set the unit that the installation serves, and return whether that is a change. Open tasks are not touched.
 
     Raises:
         UnknownScope: The code is not that of a province, a cluster or the nation.
@@ -108,7 +108,7 @@ def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> boo
 
 
 def adopt(session: Session, unit: str, now: dt.datetime) -> dt.date:
-    """Fix today as the adoption date of a province or cluster unless it has one, and return its date."""
+    """Set today as the adoption date of a province or cluster unless it has one, and return its adoption date."""
     row = session.get(Adoption, unit)
     if row is None:
         session.add(row := Adoption(unit=unit, adopted_on=day_of(now)))

@@ -1,4 +1,4 @@
-"""What kind of office a name says by how it begins; where it does not, somebody is asked."""
+"""Infers the kind of an office from the start of its name. If that fails, the user is asked."""
 
 from __future__ import annotations
 
@@ -12,27 +12,71 @@ _BEGINNINGS: Final[Mapping[UnitKind, tuple[str, ...]]] = {
     UnitKind.LOCAL: ("องค์การบริหารส่วน", "เทศบาล", "เมืองพัทยา"),
     UnitKind.DISTRICT: ("อำเภอ", "ที่ว่าการอำเภอ", "ที่ทำการปกครองอำเภอ"),
     UnitKind.AGENCY: (
-        # of the state
-        "สำนัก", "ที่ทำการ", "กรม", "กอง(?!ทุน)", "ศูนย์", "โครงการ", "แขวง", "โรงพยาบาล", "เรือนจำ", "ทัณฑสถาน",
-        "มหาวิทยาลัย", "วิทยาลัย", "โรงเรียน", "สถานี", "สถาบัน", "ด่าน", "ตำรวจ", "มณฑลทหาร", "ศาล", "อัยการ",
-        "ท่าอากาศยาน", "อุทยาน", "พิพิธภัณฑ์",
-        # its enterprises
-        "การไฟฟ้า", "การประปา", "การยาง", "การเคหะ", "การรถไฟ", "การท่องเที่ยวแห่ง", "ธนาคารออมสิน", "ธนาคารเพื่อการเกษตร",
+        # State offices
+        "สำนัก",
+        "ที่ทำการ",
+        "กรม",
+        "กอง(?!ทุน)",
+        "ศูนย์",
+        "โครงการ",
+        "แขวง",
+        "โรงพยาบาล",
+        "เรือนจำ",
+        "ทัณฑสถาน",
+        "มหาวิทยาลัย",
+        "วิทยาลัย",
+        "โรงเรียน",
+        "สถานี",
+        "สถาบัน",
+        "ด่าน",
+        "ตำรวจ",
+        "มณฑลทหาร",
+        "ศาล",
+        "อัยการ",
+        "ท่าอากาศยาน",
+        "อุทยาน",
+        "พิพิธภัณฑ์",
+        # State enterprises
+        "การไฟฟ้า",
+        "การประปา",
+        "การยาง",
+        "การเคหะ",
+        "การรถไฟ",
+        "การท่องเที่ยวแห่ง",
+        "ธนาคารออมสิน",
+        "ธนาคารเพื่อการเกษตร",
         r"บริษัท\s*(?:ไปรษณีย์ไทย|โทรคมนาคมแห่งชาติ|ขนส่ง\s*จำกัด)",
     ),
     UnitKind.BUSINESS: (
-        "หอการค้า", "สภาอุตสาหกรรม", "ชมรมธนาคาร", "สมาคมธนาคาร", "สมาคมธุรกิจ", "บริษัท", "ห้างหุ้นส่วน",
+        "หอการค้า",
+        "สภาอุตสาหกรรม",
+        "ชมรมธนาคาร",
+        "สมาคมธนาคาร",
+        "สมาคมธุรกิจ",
+        "บริษัท",
+        "ห้างหุ้นส่วน",
         "คณะกรรมการร่วมภาคเอกชน",
     ),
     UnitKind.CIVIL: (
-        "สมาคม", "มูลนิธิ", "เครือข่าย", "ชมรม", "สภาองค์กรชุมชน", "สภาเด็ก", "สภาวัฒนธรรม", "สภาเกษตรกร",
-        "เหล่ากาชาด", "ประชาคม", "ภาคประชาสังคม",
-        "กลุ่มออมทรัพย์", "กลุ่มอาสา", "กลุ่มรักษ์",
+        "สมาคม",
+        "มูลนิธิ",
+        "เครือข่าย",
+        "ชมรม",
+        "สภาองค์กรชุมชน",
+        "สภาเด็ก",
+        "สภาวัฒนธรรม",
+        "สภาเกษตรกร",
+        "เหล่ากาชาด",
+        "ประชาคม",
+        "ภาคประชาสังคม",
+        "กลุ่มออมทรัพย์",
+        "กลุ่มอาสา",
+        "กลุ่มรักษ์",
     ),
-}  # fmt: skip
-_PATTERNS: Final = {kind: re.compile("|".join(words)) for kind, words in _BEGINNINGS.items()}
+}
+_PATTERNS: Final = {kind: re.compile("|".join(prefixes)) for kind, prefixes in _BEGINNINGS.items()}
 
 
 def kind_of(office: str) -> UnitKind | None:
-    """Return the kind of an office by its name in full; None where the name does not tell."""
-    return next((kind for kind, begins in _PATTERNS.items() if begins.match(office)), None)
+    """Return the kind of an office from its unabbreviated name, or None if the name does not show it."""
+    return next((kind for kind, pattern in _PATTERNS.items() if pattern.match(office)), None)

@@ -1,4 +1,4 @@
-"""Tells the higher areas that a province has new, renamed or removed offices."""
+"""Notifies the packages in higher layers that a province has new, renamed or removed offices."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ OFFICE_LISTENER: Final = Hook[Callable[["UnitOfWork", str], None]]("office liste
 
 
 def announce_offices(uow: UnitOfWork, unit: str) -> None:
-    """Let plans and budgets link to the offices of the province that `unit` is, or in which it lies."""
+    """Let plans and budgets link to a province's offices. `unit` is the province or an office in it."""
     listener = OFFICE_LISTENER.find()
     if listener and (province := province_of(unit)):
         listener(uow, province)

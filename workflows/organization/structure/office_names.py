@@ -1,4 +1,4 @@
-"""Which office the words of a list mean: its kind, its name in full, and a key that is the same however it is typed."""
+"""Parses a typed office name into its kind, its full name, and a key that is the same for every spelling."""
 
 from __future__ import annotations
 
@@ -17,25 +17,25 @@ from workflows.organization.structure.abbreviations import in_full
 from workflows.organization.structure.office_kinds import kind_of
 
 STRATEGY: Final = "ยุทธศาสตร์"
-"""What marks the group of a provincial office that makes the plan."""
+"""The word that identifies the group of a provincial office that writes the plan."""
 
 
 @dataclass(frozen=True, slots=True)
 class OfficeWords:
-    """What the words of an office say."""
+    """The result of parsing an office name."""
 
     kind: UnitKind | None
-    """None: the words do not tell what kind of office it is."""
+    """The kind of office, or None if the name does not show it."""
     name: str
-    """As it is written alone: สำนักงานเกษตรจังหวัดลำปาง."""
+    """The full name, such as สำนักงานเกษตรจังหวัดลำปาง."""
     key: str
-    """The same for every way to write it, with and without the province; of a cluster its code."""
+    """A key that is the same for every spelling, with or without the province. For a cluster, it is the code."""
     part: str = ""
-    """The group, division or section in it that is named too."""
+    """The group, division or section within the office, if the text names one."""
     elsewhere: str | None = None
-    """The other province that is named."""
+    """The code of the province that the text names, if it is a different province."""
     district: str = ""
-    """Of a local government, where the words say it: there may be two of one name in a province."""
+    """The district of a local government, if given. A province can have two with the same name."""
 
 
 _BY_NAME: Final = {province.name_th: province.code for province in provinces().values()}
@@ -46,15 +46,33 @@ _IN_PROVINCE: Final = re.compile(rf"(?<!กลุ่ม)\s*จังหวัด
 _IN_DISTRICT: Final = re.compile(r"(?:\s*\(\s*(?:อำเภอ)?|\s+อำเภอ)\s*([ก-๙]+)\s*\)?(?:\s+จังหวัด.*)?$")
 _OF_DISTRICT: Final = re.compile(r"^(?:ที่ว่าการ|ที่ทำการปกครอง)\s*(?=อำเภอ)")
 _OF_PROVINCE: Final = frozenset({"", "สำนักงาน", "ศาลากลาง", "สำนักงานผู้ว่าราชการ"})
-"""What is left of the words that mean the province itself or its office, without the province."""
+"""The names that mean the province itself or its office, after the province's name is removed."""
 _OFFICES: Final = (
-    "สำนักงาน(?!ปลัด)", "ที่ทำการ", "ที่ว่าการ", "องค์การบริหารส่วน", "เทศบาล", "โรงพยาบาล", "มหาวิทยาลัย", "แขวง", "ตำรวจภูธร",
-    "สถานีตำรวจ", "อำเภอ", "หอการค้า", "สภาอุตสาหกรรม",
-)  # fmt: skip
+    "สำนักงาน(?!ปลัด)",
+    "ที่ทำการ",
+    "ที่ว่าการ",
+    "องค์การบริหารส่วน",
+    "เทศบาล",
+    "โรงพยาบาล",
+    "มหาวิทยาลัย",
+    "แขวง",
+    "ตำรวจภูธร",
+    "สถานีตำรวจ",
+    "อำเภอ",
+    "หอการค้า",
+    "สภาอุตสาหกรรม",
+)
 _PARTS: Final = (
-    "กลุ่ม(?!จังหวัด|เกษตรกร|ออมทรัพย์|อาสา|รักษ์|แม่บ้าน|วิสาหกิจ)", "ฝ่าย", "กอง(?!อำนวยการรักษา|ทุน|บิน|พัน|ทัพ)", "งาน",
-    "ส่วน(?!ราชการ|แยก)", "สำนักปลัด", "สำนักงานปลัด", "หน่วยตรวจสอบ", "ศูนย์ดำรงธรรม",
-)  # fmt: skip
+    "กลุ่ม(?!จังหวัด|เกษตรกร|ออมทรัพย์|อาสา|รักษ์|แม่บ้าน|วิสาหกิจ)",
+    "ฝ่าย",
+    "กอง(?!อำนวยการรักษา|ทุน|บิน|พัน|ทัพ)",
+    "งาน",
+    "ส่วน(?!ราชการ|แยก)",
+    "สำนักปลัด",
+    "สำนักงานปลัด",
+    "หน่วยตรวจสอบ",
+    "ศูนย์ดำรงธรรม",
+)
 _PART: Final = re.compile("|".join(_PARTS))
 _PART_FIRST: Final = re.compile(
     rf"((?:{_PART.pattern}).*?)\s+(?=(?:{'|'.join(_OFFICES)}))|((?:{_PART.pattern}).*?)(?=สำนักงานจังหวัด)"
@@ -64,56 +82,56 @@ _OWN_GROUP: Final = re.compile(
     "กลุ่ม(?:งาน)?(?:ยุทธศาสตร์(?:$|ฯ|และข้อมูล|การพัฒนา)|อำนวยการ|บริหารทรัพยากรบุคคล|ข้อมูลสารสนเทศ|ศูนย์ดำรงธรรม)"
     "|ศูนย์ดำรงธรรม|หน่วยตรวจสอบภายใน"
 )
-"""The groups of a provincial office, which lists name alone."""
+"""The groups of a provincial office, which lists often name without the office."""
 
 
 @lru_cache(maxsize=20_000)
-def read_office(words: str, province: str) -> OfficeWords:
-    """Return what the words of an office mean in the list of a province."""
-    text = in_full(tidy(words))
+def read_office(typed_name: str, province: str) -> OfficeWords:
+    """Parse an office name as it is typed in a province's list."""
+    text = in_full(tidy(typed_name))
     if cluster := _cluster(text, province):
         return OfficeWords(UnitKind.CLUSTER, clusters()[cluster].name_th, cluster, part=text)
     office, part = _without_part(text)
-    elsewhere = _elsewhere(office or text, province)
+    other_province = _elsewhere(office or text, province)
     if not office or _bare(office, province) in _OF_PROVINCE:
-        home = provinces()[elsewhere or province]
-        return OfficeWords(UnitKind.PROVINCE, f"จังหวัด{home.name_th}", "", part, elsewhere)
+        named_province = provinces()[other_province or province]
+        return OfficeWords(UnitKind.PROVINCE, f"จังหวัด{named_province.name_th}", "", part, other_province)
     kind = kind_of(office)
-    name = _named(office, kind, province, typed=words)
+    name = _named(office, kind, province, typed=typed_name)
     district = _IN_DISTRICT.search(office) if kind is UnitKind.LOCAL else None
-    return OfficeWords(kind, name, key_of(name, province), part, elsewhere, district[1] if district else "")
+    return OfficeWords(kind, name, key_of(name, province), part, other_province, district[1] if district else "")
 
 
 @lru_cache(maxsize=20_000)
 def key_of(name: str, province: str) -> str:
-    """Return what two ways to write the name of an office in a province have in common."""
+    """Return the key under which different spellings of an office's name in a province are equal."""
     text = in_full(tidy(name))
-    elsewhere = _elsewhere(text, province)
+    other_province = _elsewhere(text, province)
     bare = _bare(_IN_DISTRICT.sub("", text) if kind_of(text) is UnitKind.LOCAL else text, province)
     bare = _OF_DISTRICT.sub("", bare)
-    return fold(f"{bare}@{elsewhere}" if elsewhere else bare).replace(" ", "")
+    return fold(f"{bare}@{other_province}" if other_province else bare).replace(" ", "")
 
 
 def same_name(name: str, *, province: str) -> str:
-    """Return what all ways to write the name of an office in a province have in common, and no other office there has.
+    """Return a key that is equal for all spellings of an office's name, and unique within the province.
 
     Args:
-        name: As typed.
-        province: The name of the province, ลำปาง; it may be left out where จังหวัด stands at the end.
+        name: The office's name as typed. The province's name may be omitted after a final จังหวัด.
+        province: The Thai name of the province, such as ลำปาง.
     """
-    home = _BY_NAME[province]
-    return f"{key_of(name, home)}/{read_office(name, home).district}"
+    province_code = _BY_NAME[province]
+    return f"{key_of(name, province_code)}/{read_office(name, province_code).district}"
 
 
 def tidy(text: str) -> str:
-    """Return words in one way to write them, without what lists put around them."""
+    """Return a text in canonical form, without surrounding spaces and punctuation."""
     return canonical(text).strip(" .,;:-")
 
 
 def _without_part(text: str) -> tuple[str, str]:
-    """Return an office and the group in it that is named too; of a group of the provincial office only the group."""
-    if found := _PART_FIRST.match(text):
-        return text[found.end() :], (found[1] or found[2]).strip()
+    """Split a text into an office and a group in it. The office is empty for a provincial office's group alone."""
+    if match := _PART_FIRST.match(text):
+        return text[match.end() :], (match[1] or match[2]).strip()
     if _OWN_GROUP.match(text):
         return "", text
     if not _PART.match(text) and (split := _PART_LAST.search(text)):
@@ -122,28 +140,28 @@ def _without_part(text: str) -> tuple[str, str]:
 
 
 def _cluster(text: str, province: str) -> str | None:
-    """Return the cluster that the words are about: the one that is named, else that of the province."""
-    plain = fold(text).replace(" ", "")
-    if "กลุ่มจังหวัด" not in plain and "osm" not in plain:
+    """Return the cluster that a text refers to, by default the province's own, or None if it refers to none."""
+    folded = fold(text).replace(" ", "")
+    if "กลุ่มจังหวัด" not in folded and "osm" not in folded:
         return None
-    named = [name for name in _CLUSTERS if name in plain]
+    named = [name for name in _CLUSTERS if name in folded]
     return _CLUSTERS[max(named, key=len)] if named else provinces()[province].cluster
 
 
 def _elsewhere(text: str, province: str) -> str | None:
-    named = {_BY_NAME[found[1] or found[2]] for found in _PLACED.finditer(text)}
+    named = {_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(text)}
     return min(named) if named and province not in named else None
 
 
 def _bare(office: str, province: str) -> str:
-    """Return an office without the province in which it lies."""
-    own = provinces()[province].name_th
+    """Return an office's name without its province."""
+    province_name = provinces()[province].name_th
     bare = _IN_PROVINCE.sub("", office).strip()
-    return bare.removesuffix(own).strip()
+    return bare.removesuffix(province_name).strip()
 
 
 def _named(office: str, kind: UnitKind | None, province: str, *, typed: str) -> str:
-    """Return the name in full, with the province where it belongs to it."""
+    """Return an office's full name, including the province's name where that is part of it."""
     if kind in {None, UnitKind.CIVIL, UnitKind.BUSINESS}:
         return " ".join(typed.split())
     if kind is not UnitKind.AGENCY:
@@ -151,13 +169,13 @@ def _named(office: str, kind: UnitKind | None, province: str, *, typed: str) -> 
     office = re.sub(r"\s+(?=จังหวัด)", "", office)
     if kind is UnitKind.DISTRICT:
         office = f"ที่ว่าการ{_OF_DISTRICT.sub('', office)}"
-    ends_open = office.endswith(("จังหวัด", "ที่ว่าการอำเภอเมือง"))
-    return f"{office}{provinces()[province].name_th}" if ends_open else office
+    needs_province = office.endswith(("จังหวัด", "ที่ว่าการอำเภอเมือง"))
+    return f"{office}{provinces()[province].name_th}" if needs_province else office
 
 
 def province_named(texts: Iterable[str]) -> str | None:
-    """Return the province that most offices of a list name, None where hardly any names one."""
-    named = [{_BY_NAME[found[1] or found[2]] for found in _PLACED.finditer(in_full(tidy(text)))} for text in texts]
-    counted = Counter(province for found in named if len(found) == 1 for province in found)
+    """Return the province that most of the office names with a province mention, or None without a majority."""
+    named = [{_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(in_full(tidy(text)))} for text in texts]
+    counted = Counter(province for match in named if len(match) == 1 for province in match)
     province, count = next(iter(counted.most_common(1)), ("", 0))
     return province if 2 * count > counted.total() else None

@@ -1,4 +1,4 @@
-"""The offices of a province: added under a code that the product chooses, corrected, closed and opened again."""
+"""Adds, corrects, closes and reopens the offices of a province. Their codes are generated."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ SECTORS: Final[Mapping[UnitKind, str]] = {
     UnitKind.CIVIL: "civil",
     UnitKind.BUSINESS: "business",
 }
-"""As what an office is invited to consultations unless somebody says otherwise (workflows.plans.states.Sector)."""
+"""The default sector in which each kind of office is invited to consultations (workflows.plans.states.Sector)."""
 
 OWING: Final = frozenset({UnitKind.AGENCY, UnitKind.DISTRICT, UnitKind.LOCAL})
-"""Who is asked for data by the plan of the province unless somebody says otherwise."""
+"""The kinds of office that a province's plan asks for data by default."""
 
 _MARKS: Final[Mapping[UnitKind, str]] = {
     UnitKind.AGENCY: "A",
@@ -54,69 +54,79 @@ def add_office(
     sector: str | None = None,
     owes_data: bool | None = None,
 ) -> Unit:
-    """Write an office of a province with its positions, under a code that nobody has to invent.
+    """Create an office in a province, with its positions and a generated code.
 
     Args:
-        session: Where.
-        province: Its code, TH-52.
-        kind: An office of the state, a district, a local government, an organisation.
-        name_th: As it is written alone: สำนักงานสาธารณสุขจังหวัดลำปาง.
-        name_en: The Thai name stands for it where there is none.
-        sector: As what it is invited to consultations, empty for not at all; as its kind usually is, unless given.
-        owes_data: Whether the plan of the province asks it for data; as its kind usually does, unless given.
+        session: The database session.
+        province: The province's code, such as TH-52.
+        kind: A state office, a district, a local government or an organisation.
+        name_th: The full Thai name, such as สำนักงานสาธารณสุขจังหวัดลำปาง.
+        name_en: The English name. The Thai name is used if there is none.
+        sector: The office's sector in consultations, or empty if it is not invited. The default depends on the kind.
+        owes_data: Whether the province's plan asks the office for data. The default depends on the kind.
 
     Raises:
         UnknownUnit: There is no such province.
-        OfficeRefused: It has no name, or lies in no province.
-        OfficeExists: The province has an office of this name; the facts name it.
+        OfficeRefused: The name is empty, or the kind is not a kind of office in a province.
+        OfficeExists: The province already has an office with this name. The error's facts contain its code.
     """
     if province not in geography.provinces():
         raise UnknownUnit(f"Expected the code of a province, but got {province!r}.", unit=province)
     if kind not in IN_PROVINCES or not name_th.strip():
         raise OfficeRefused(f"Expected an office of a province with a name, but got {kind} {name_th!r}.")
-    session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # numbers are given in turn
-    known = offices_by_name(session, province)
-    same = known.get(same_name(name_th, province=geography.provinces()[province].name_th))
-    if same is not None and not session.scalar(select(Unit.code).where(Unit.code == same.code, is_undone_office())):
-        raise OfficeExists(f"Expected an office that {province} has not, but {same.code} is {name_th}.", unit=same.code)
+    session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # keeps new codes unique
+    offices = offices_by_name(session, province)
+    existing = offices.get(same_name(name_th, province=geography.provinces()[province].name_th))
+    if existing is not None and not session.scalar(
+        select(Unit.code).where(Unit.code == existing.code, is_undone_office())
+    ):
+        raise OfficeExists(
+            f"Expected an office that {province} has not, but {existing.code} is {name_th}.", unit=existing.code
+        )
     sector, owes_data = SECTORS[kind] if sector is None else sector, kind in OWING if owes_data is None else owes_data
-    if same is not None and same.kind == kind:  # An undone import left it behind. A district needs its code again.
-        same.closed_at, same.sector, same.owes_data = None, sector, owes_data
+    # Reuse the office of an undone import, because a district needs its code.
+    if existing is not None and existing.kind == kind:
+        existing.closed_at, existing.sector, existing.owes_data = None, sector, owes_data
         session.flush()
-        return same
-    taken = set(session.scalars(select(Unit.code).where(Unit.parent == province)))
-    code, english = office_code(taken, province, kind, name_th)
+        return existing
+    used_codes = set(session.scalars(select(Unit.code).where(Unit.parent == province)))
+    code, english = office_code(used_codes, province, kind, name_th)
     return add_unit(
-        session, code, kind=kind, name_th=tidy(name_th),
-        name_en=tidy(name_en) or english or tidy(name_th), parent=province,
-        sector=sector, owes_data=owes_data,
-    )  # fmt: skip
+        session,
+        code,
+        kind=kind,
+        name_th=tidy(name_th),
+        name_en=tidy(name_en) or english or tidy(name_th),
+        parent=province,
+        sector=sector,
+        owes_data=owes_data,
+    )
 
 
 def offices_by_name(session: Session, province: str, *, undone: bool = True) -> dict[str, Unit]:
-    """Return the offices of a province, closed ones too, by what all ways to write their names have in common.
+    """Return the offices of a province, including closed ones, by the unique key of their name.
 
-    Look one up by `office_names.same_name`. Without `undone`, the offices of undone imports are left out.
-    The name of a merged duplicate leads to the office that stayed.
+    Compute the key with `same_name`. If `undone` is false, the offices of undone imports are omitted. The name of a
+    merged duplicate maps to the office into which it was merged.
     """
-    home = geography.provinces()[province].name_th
+    province_name = geography.provinces()[province].name_th
     offices = select(Unit).where(Unit.parent == province).order_by(Unit.closed_at.is_(None), Unit.code)
-    found = {
+    by_code = {
         office.code: office for office in session.scalars(offices if undone else offices.where(~is_undone_office()))
     }
     return {
-        same_name(office.name_th, province=home): found.get(office.merged_into or "", office)
-        for office in found.values()
+        same_name(office.name_th, province=province_name): by_code.get(office.merged_into or "", office)
+        for office in by_code.values()
     }
 
 
 def add_districts(session: Session, province: str) -> list[Unit]:
-    """Write the offices of all districts of a province that are not there yet; return the new ones."""
-    known = {unit.code for unit in units_below(session, [province], closed=True)}
+    """Create the missing offices for the districts of a province, and return the new ones."""
+    existing_codes = {unit.code for unit in units_below(session, [province], closed=True)}
     return [
         add_office(session, province, kind=UnitKind.DISTRICT, name_th=district.name_th)
         for district in districts_of(province)
-        if district.code not in known
+        if district.code not in existing_codes
     ]
 
 
@@ -132,21 +142,23 @@ def correct_office(
     actor: Actor,
     now: dt.datetime,
 ) -> Unit:
-    """Correct the names of an office, as what it is invited, and whether it is asked for data.
+    """Correct an office's names, its sector in consultations, and whether it is asked for data.
 
     Raises:
-        UnknownUnit: There is none with this code.
-        OfficeRefused: It would have no name.
+        UnknownUnit: There is no office with this code.
+        OfficeRefused: The name is empty.
         OfficeExists: Another office of the province has this name.
     """
     office = get_unit(session, code)
     if not name_th.strip():
         raise OfficeRefused(f"Expected a name for {code}, but got none.")
     if office.parent in geography.provinces():
-        home = geography.provinces()[office.parent].name_th
-        same = offices_by_name(session, office.parent).get(same_name(name_th, province=home))
-        if same is not None and same.code != code:
-            raise OfficeExists(f"Expected a name of its own for {code}, but {same.code} has it.", unit=same.code)
+        province_name = geography.provinces()[office.parent].name_th
+        existing = offices_by_name(session, office.parent).get(same_name(name_th, province=province_name))
+        if existing is not None and existing.code != code:
+            raise OfficeExists(
+                f"Expected a name of its own for {code}, but {existing.code} has it.", unit=existing.code
+            )
     names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
     values = {**names, "sector": sector, "owes_data": owes_data}
     if not names.keys().isdisjoint(correct(session, office, values, reason=reason, actor=actor, now=now)):
@@ -155,12 +167,12 @@ def correct_office(
 
 
 def close_office(session: Session, code: str, *, reason: str, actor: Actor, now: dt.datetime) -> Unit:
-    """Close an office: whoever is there holds the position no longer, nobody asks or invites it any more.
+    """Close an office. All its terms end, and it is no longer asked for data or invited.
 
     Raises:
-        UnknownUnit: There is none with this code.
-        OfficeRefused: It lies in no province, or is closed already.
-        PeriodRefused: Nobody says why.
+        UnknownUnit: There is no office with this code.
+        OfficeRefused: The unit is not an office in a province, or is already closed.
+        PeriodRefused: No reason is given.
     """
     guard(session, actor, "dismiss")
     office = get_unit(session, code)
@@ -168,23 +180,23 @@ def close_office(session: Session, code: str, *, reason: str, actor: Actor, now:
         raise OfficeRefused(f"Expected an open office of a province, but got {code}.", unit=code)
     if not reason.strip():
         raise PeriodRefused("Expected a reason for closing an office, but there is none.")
-    there = select(Position.code).where(Position.unit == code)
-    rows: list[Holding | ActingOrder] = []
+    positions = select(Position.code).where(Position.unit == code)
+    terms: list[Holding | ActingOrder] = []
     for table in (Holding, ActingOrder):
-        still = or_(table.valid_to.is_(None), table.valid_to > now)
-        rows += session.scalars(select(table).where(table.position.in_(there), still))
-    for row in rows:
-        bring_to_end(row, max(now, row.valid_from), reason, actor, now=now)
+        is_unexpired = or_(table.valid_to.is_(None), table.valid_to > now)
+        terms += session.scalars(select(table).where(table.position.in_(positions), is_unexpired))
+    for term in terms:
+        bring_to_end(term, max(now, term.valid_from), reason, actor, now=now)
     correct(session, office, {"closed_at": now}, reason=reason, actor=actor, now=now)
     return office
 
 
 def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now: dt.datetime) -> Unit:
-    """Open an office again that was closed; whoever was there is appointed anew.
+    """Reopen a closed office. Its former staff have to be appointed again.
 
     Raises:
-        UnknownUnit: There is none with this code.
-        OfficeRefused: It is open.
+        UnknownUnit: There is no office with this code.
+        OfficeRefused: The office is already open.
     """
     office = get_unit(session, code)
     if office.closed_at is None:
@@ -193,14 +205,16 @@ def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now
     return office
 
 
-def office_code(taken: Collection[str], province: str, kind: UnitKind, name_th: str) -> tuple[str, str]:
+def office_code(used_codes: Collection[str], province: str, kind: UnitKind, name_th: str) -> tuple[str, str]:
     """Return the code of a new office, and its English name where it is known."""
-    home = geography.provinces()[province].name_th
+    province_name = geography.provinces()[province].name_th
     if kind is UnitKind.DISTRICT:
-        wanted = same_name(name_th, province=home)
+        key = same_name(name_th, province=province_name)
         for district in districts_of(province):
-            if same_name(district.name_th, province=home) == wanted and district.code not in taken:
+            if same_name(district.name_th, province=province_name) == key and district.code not in used_codes:
                 return district.code, district.name_en
-    begins = f"{province}-{_MARKS[kind]}"
-    numbers = [int(rest) for code in taken if (rest := code.removeprefix(begins)).isdecimal() and rest != code]
-    return f"{begins}{max(numbers, default=0) + 1}", ""
+    prefix = f"{province}-{_MARKS[kind]}"
+    numbers = [
+        int(suffix) for code in used_codes if (suffix := code.removeprefix(prefix)).isdecimal() and suffix != code
+    ]
+    return f"{prefix}{max(numbers, default=0) + 1}", ""

@@ -1,4 +1,4 @@
-"""The country as a tree at a moment: regions, their clusters, the provinces of each."""
+"""Builds the tree of regions, their clusters and their provinces as it was at a moment."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _GROUPED: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
 
 @dataclass(frozen=True, slots=True)
 class GroupedUnit:
-    """A unit as lists name it; whole rows of a hundred units would cost each page ten times as much."""
+    """The columns of a unit that lists need. Loading a hundred full ORM rows would cost ten times as much."""
 
     code: str
     kind: str
@@ -43,16 +43,16 @@ class GroupedRegion:
 
 
 def grouping_at(session: Session, at: dt.datetime) -> list[GroupedRegion]:
-    """Return all regions with their clusters and provinces as they were grouped at a moment; two questions."""
-    asked = select(Unit.code, Unit.kind, Unit.name_th, Unit.name_en, Unit.parent).where(Unit.kind.in_(_GROUPED))
-    units = {row.code: GroupedUnit(*row) for row in session.execute(asked.order_by(Unit.code))}
+    """Return all regions with their clusters and provinces as they were grouped at a moment, using two queries."""
+    query = select(Unit.code, Unit.kind, Unit.name_th, Unit.name_en, Unit.parent).where(Unit.kind.in_(_GROUPED))
+    units = {row.code: GroupedUnit(*row) for row in session.execute(query.order_by(Unit.code))}
     members: dict[str, list[GroupedUnit]] = {}
-    grouped = (
+    memberships = (
         select(ClusterMembership.cluster, ClusterMembership.province)
         .where(covers(ClusterMembership, at))
         .order_by(ClusterMembership.leads.desc(), ClusterMembership.province)
     )
-    for cluster, province in session.execute(grouped):
+    for cluster, province in session.execute(memberships):
         members.setdefault(cluster, []).append(units[province])
     clusters: dict[str | None, list[GroupedCluster]] = {}
     for unit in units.values():

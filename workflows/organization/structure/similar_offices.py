@@ -80,7 +80,7 @@ def _similarity(first: str, second: str) -> float:
 
 
 def _are_distinct(first: str, second: str, province: str) -> bool:
-    """Tell whether two names are of different places, or are namesakes, which the importers tell apart by district."""
+    """Return whether two names are of different places, or are namesakes that importers distinguish by district."""
     areas = Areas(province)
     places = {areas.certain_area(in_full(name), may_be_bare=False) for name in (first, second)} - {None, province}
     return len(places) > 1 or key_of(first, province) == key_of(second, province)

@@ -91,7 +91,7 @@ def _subject_patterns() -> list[re.Pattern[str]]:
 
 
 def _compiled(thai: str) -> re.Pattern[str]:
-    return re.compile(_PLACEHOLDER.sub(lambda found: f"(?P<{found[1]}>{_MATCHES[found[2]]})", re.escape(thai)))
+    return re.compile(_PLACEHOLDER.sub(lambda match: f"(?P<{match[1]}>{_MATCHES[match[2]]})", re.escape(thai)))
 
 
 def _read(name: str) -> dict[str, str]:

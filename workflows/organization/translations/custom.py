@@ -45,7 +45,9 @@ def current_catalogue(session: Session) -> Catalogue:
     if cached is not None and cached[0] is generation:
         return cached[1]
     names = role_names(session)
-    renamed = {one.name_th: one.name_en for code, one in names.roles.items() if code in names.former or is_added(code)}
+    renamed = {
+        role.name_th: role.name_en for code, role in names.roles.items() if code in names.former or is_added(code)
+    }
     rows = session.execute(select(Translation.source, Translation.english).order_by(Translation.id))
     catalogue = Catalogue({row.source: row.english for row in rows} | renamed)
     if generation is shared_names(session):  # false while this session has uncommitted changes
@@ -62,8 +64,8 @@ def check_translation(source: str, english: str) -> None:
     """Check a translation. Forms evaluate their texts, so a new formula would bypass the approval of a version.
 
     Raises:
-        TranslationInvalid: It is too long or has control characters.
-        TranslationChangesFormula: It adds, drops or changes a formula, other than the quoted text in one.
+        TranslationInvalid: The translation is too long or has control characters.
+        TranslationChangesFormula: The translation adds, drops or changes a formula, other than its quoted text.
     """
     if len(english) > MAX_LENGTH or not re.sub("[\n\t\u00a0]", " ", english).isprintable():
         raise TranslationInvalid(f"Expected at most {MAX_LENGTH} printable characters, but got something else.")
@@ -103,5 +105,5 @@ def save_translations(session: Session, texts: Mapping[str, str], *, actor: Acto
 
 
 def _formulas(text: str) -> set[str]:
-    found = [text] if text.startswith("=") else _EXPRESSION.findall(text)
-    return {source_key(_STRING.sub('""', formula)) for formula in found}
+    formulas = [text] if text.startswith("=") else _EXPRESSION.findall(text)
+    return {source_key(_STRING.sub('""', formula)) for formula in formulas}

@@ -14,27 +14,38 @@ from workflows.organization.translations.catalogue import has_thai
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 _OWN: Final = "{https://saanphaen.org/schema/1.0}"
 _ATTRIBUTES: Final = ("name", f"{_OWN}legalBasis", f"{_OWN}requiredBy", f"{_OWN}stageName")
-_FORM_TEXTS: Final = frozenset({
-    "label", "dateLabel", "timeLabel", "description", "text", "explain", "say", "patternMessage", "prefixAdorner",
-    "submitLabel", "confirm",
-})  # fmt: skip
+_FORM_TEXTS: Final = frozenset(
+    {
+        "label",
+        "dateLabel",
+        "timeLabel",
+        "description",
+        "text",
+        "explain",
+        "say",
+        "patternMessage",
+        "prefixAdorner",
+        "submitLabel",
+        "confirm",
+    }
+)
 _OPTION_TEXT: Final = re.compile(r'\b(?:label|explain)"?\s*:\s*"([^"\\]*)"')
 
 
 def source_texts(files: Mapping[str, bytes]) -> list[str]:
     """Return each Thai text of a process's diagrams, forms and decision tables once. Unreadable files are skipped."""
-    found: list[str] = []
+    texts: list[str] = []
     for name, content in sorted(files.items(), key=lambda file: file[0].endswith(".form")):
         try:
             if name.lower().endswith((".bpmn", ".xml")):
-                found += _diagram_texts(content)
+                texts += _diagram_texts(content)
             elif name.lower().endswith(".form"):
-                found += _form_texts("", json.loads(content))
+                texts += _form_texts("", json.loads(content))
             elif name.lower().endswith(".dmn"):
-                found += _decision_texts(content)
+                texts += _decision_texts(content)
         except (etree.XMLSyntaxError, ValueError, RecursionError):
             continue  # the draft's validation reports the file
-    return list(dict.fromkeys(text.strip() for text in found if has_thai(text)))
+    return list(dict.fromkeys(text.strip() for text in texts if has_thai(text)))
 
 
 def option_texts(expression: str) -> list[str]:

@@ -1,4 +1,4 @@
-"""The page for people who have forgotten their password: a letter with a link, and whom to ask where none comes."""
+"""The forgotten password page, which requests an email with a link and says whom to ask if none arrives."""
 
 from __future__ import annotations
 
@@ -30,40 +30,40 @@ blueprint = Blueprint("forgotten", __name__, url_prefix="/forgotten")
 @blueprint.get("")
 @public
 def show() -> str:
-    """Ask for name or address; without mail, say whom to ask."""
+    """Ask for a sign-in name or email address. If email is not configured, say whom to contact."""
     return _page()
 
 
 @blueprint.post("")
 @public
 def ask() -> str | Response:
-    """Note that somebody wants a new password: the same is read, written and answered whether there is an account.
+    """Record a request for a new password. The queries and the response do not reveal whether the account exists.
 
-    The letter is the worker's work. The old password and all sessions stay until the link is used.
+    The worker sends the email. The old password and all sessions stay valid until the link is used.
     """
-    typed, settings = request.form.get("login", ""), composition().settings
-    if not typed.strip() or not has_mail(settings) or settings.emergency_account:
+    typed_login, settings = request.form.get("login", ""), composition().settings
+    if not typed_login.strip() or not has_mail(settings) or settings.emergency_account:
         return _page()
     with reading() as read:
-        found = find_accounts(read.session, typed, now=read.now, limit=MOST_LETTERS)
-        accounts = [account.id if account.is_open(read.now) else None for account in found] or [None]
+        matches = find_accounts(read.session, typed_login, now=read.now, limit=MOST_LETTERS)
+        accounts = [account.id if account.is_open(read.now) else None for account in matches] or [None]
     buckets = lockout.asking_buckets(
-        service.clean_login(typed), request.remote_addr or "", account_id=accounts[0], settings=settings
+        service.clean_login(typed_login), request.remote_addr or "", account_id=accounts[0], settings=settings
     )
 
-    def act(uow: UnitOfWork) -> dt.timedelta | None:
+    def record_request(uow: UnitOfWork) -> dt.timedelta | None:
         wait = lockout.charge(uow.session, buckets, uow.now)
         if wait is None:
-            asked = [{"account_id": account, "asked_at": uow.now} for account in accounts]
-            uow.session.execute(insert(PasswordRequest).values(asked))  # the same statement with and without an account
+            rows = [{"account_id": account, "asked_at": uow.now} for account in accounts]
+            uow.session.execute(insert(PasswordRequest).values(rows))  # the same statement with and without an account
         return wait
 
-    wait = transact(act, actor=SYSTEM)
+    wait = transact(record_request, actor=SYSTEM)
     if wait is not None:
         warn("password_asked_throttled", account=accounts[0])
-        answer = make_response(_page(minutes=lockout.minutes_of(wait)), 429)
-        answer.headers["Retry-After"] = math.ceil(wait.total_seconds())
-        return answer
+        response = make_response(_page(minutes=lockout.minutes_of(wait)), 429)
+        response.headers["Retry-After"] = math.ceil(wait.total_seconds())
+        return response
     for account in accounts:
         note("password_asked", account=account)
     return _page(is_sent=True)
@@ -85,7 +85,7 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
 
 
 def whom_to_ask(read: Reading) -> str:
-    """Return whom the installation names for people who cannot sign in, else some administrators."""
+    """Return the configured contact for people who cannot sign in, or else the names of some administrators."""
     if contact := composition().settings.help_contact:
         return contact
     names = dict.fromkeys(holder.name for holder in holders_of(read.session, ADMIN, read.now))

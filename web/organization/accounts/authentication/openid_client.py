@@ -1,4 +1,4 @@
-"""The client of OpenID Connect, by Authlib; imported only where somebody is led to a provider, for it takes a while."""
+"""The OpenID Connect client, based on Authlib. Importing it is slow, so it is imported only when needed."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from typing_extensions import override
 from web.core.config.providers import Provider
 from web.core.outbound.proxies import proxy_url_for
 
-PATIENCE: Final = 5  # seconds for each answer
+PATIENCE: Final = 5  # for each response
 REFUSES: Final = OAuthError
-"""The provider says that it proves nobody."""
+"""The provider reports that it has not authenticated the user."""
 FAILS: Final = (OSError,)
-"""The provider does not answer, or the certificates that count cannot be read."""
+"""The provider does not respond, or the trusted certificates cannot be read."""
 MISFITS: Final = (JoseError, ValueError, TypeError, KeyError, OverflowError, RuntimeError)
-"""What it says is not right, or cannot be understood."""
-_SIGNATURES: Final = ("RS", "PS", "ES", "Ed")  # by a key that only the provider has
+"""The provider's response is invalid or cannot be parsed."""
+_SIGNATURES: Final = ("RS", "PS", "ES", "Ed")  # Only the provider has the signing key.
 
 
 class _ProxiedSession(OAuth2Session):
@@ -49,15 +49,17 @@ class Client(FlaskOAuth2App):
 
     @override
     def load_server_metadata(self) -> dict[str, Any]:
-        """Read what the provider says of itself; tokens without its own signature are taken from nobody."""
-        said: dict[str, Any] = super().load_server_metadata()
+        """Load the discovery document, and accept only tokens that are signed with the provider's private key."""
+        metadata: dict[str, Any] = super().load_server_metadata()
         name = "id_token_signing_alg_values_supported"
-        said[name] = [each for each in said.get(name) or ["RS256"] if str(each).startswith(_SIGNATURES)]
-        return said
+        metadata[name] = [
+            algorithm for algorithm in metadata.get(name) or ["RS256"] if str(algorithm).startswith(_SIGNATURES)
+        ]
+        return metadata
 
 
 def client_of(provider: Provider) -> Client:
-    """Return a client of a provider; it reads the discovery document once."""
+    """Return a client for a provider. The client reads the discovery document only once."""
     return Client(
         FlaskIntegration(provider.key),
         name=provider.key,
@@ -72,8 +74,8 @@ def trusted_certificates() -> ssl.SSLContext:
     """Return the certificate authorities that the OIDC client trusts.
 
     Raises:
-        OSError: They cannot be read.
+        OSError: The certificates cannot be read.
     """
-    found = Session().merge_environment_settings("", {}, None, None, None)
-    named = Path(DEFAULT_CA_BUNDLE_PATH if found["verify"] is True else str(found["verify"]))
-    return ssl.create_default_context(capath=named) if named.is_dir() else ssl.create_default_context(cafile=named)
+    environment = Session().merge_environment_settings("", {}, None, None, None)
+    path = Path(DEFAULT_CA_BUNDLE_PATH if environment["verify"] is True else str(environment["verify"]))
+    return ssl.create_default_context(capath=path) if path.is_dir() else ssl.create_default_context(cafile=path)

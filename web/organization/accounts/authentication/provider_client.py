@@ -1,4 +1,4 @@
-"""Leads people to a provider (OpenID Connect, code flow with PKCE), and reads who has come back; by Authlib."""
+"""Redirects users to an OpenID Connect provider (code flow with PKCE), and identifies them when they return."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ from web.organization.accounts.security_log import warn
 if TYPE_CHECKING:
     from web.organization.accounts.authentication.openid_client import Client
 
-PATH_BACK: Final = "/sign-in/back/"  # with the provider's key behind it; providers have to know it
-_STATE: Final = "_state_"  # where Authlib keeps in the cookie what it compares
-_PROFILE: Final = ("email", "email_verified", "preferred_username", "name")  # all else must be in the signed token
+PATH_BACK: Final = "/sign-in/back/"  # followed by the provider's key; must be registered with the provider
+_STATE: Final = "_state_"  # the prefix of Authlib's state entries in the session cookie
+# Other claims must be in the signed token.
+_PROFILE: Final = ("email", "email_verified", "preferred_username", "name")
 _LONGEST_SUBJECT: Final = 255
 _AFRESH: Final = {"prompt": "login", "max_age": 0}
 
@@ -42,32 +43,32 @@ def _client(provider: Provider) -> Client:
 
 
 def provider_named(key: str) -> Provider | None:
-    """Return a provider of this installation, None if there is none of that name."""
-    return next((each for each in composition().settings.sign_in_providers if each.key == key), None)
+    """Return the configured provider with this key, or None."""
+    return next((provider for provider in composition().settings.sign_in_providers if provider.key == key), None)
 
 
 def described(provider: Provider) -> Mapping[str, Any]:
-    """Return what a provider says of itself (its discovery document).
+    """Return a provider's discovery document.
 
     Raises:
-        ProviderSilent: It does not answer, or not with such a document.
+        ProviderSilent: The provider does not respond with a valid document.
     """
     from web.organization.accounts.authentication.openid_client import FAILS
 
     try:
-        said = _client(provider).load_server_metadata()
+        metadata = _client(provider).load_server_metadata()
     except (*FAILS, ValueError, TypeError, AttributeError) as error:
         raise ProviderSilent(type(error).__name__) from error
-    if not said.get("authorization_endpoint") or not said.get("token_endpoint"):
+    if not metadata.get("authorization_endpoint") or not metadata.get("token_endpoint"):
         raise ProviderSilent("no endpoints")
-    return said
+    return metadata
 
 
 def _described_now(provider: Provider) -> Mapping[str, Any]:
-    """Return what a provider says of itself, after a look whether it answers: the browser is sent there next.
+    """Check that a provider responds now, because the browser goes there next, and return its discovery document.
 
     Raises:
-        ProviderSilent: It does not answer.
+        ProviderSilent: The provider does not respond.
     """
     if trouble := trouble_with(provider):
         raise ProviderSilent(trouble)
@@ -75,43 +76,43 @@ def _described_now(provider: Provider) -> Mapping[str, Any]:
 
 
 def address_back(provider: Provider) -> str:
-    """Return the address to which a provider leads people back; it has to know it."""
+    """Return the URL to which a provider redirects users. It must be registered with the provider."""
     return f"{composition().settings.site_url}{PATH_BACK}{provider.key}"
 
 
-def lead_to(provider: Provider, errand: Mapping[str, Any], *, afresh: bool = False) -> str:
-    """Return the address at which the provider asks who somebody is; the errand waits in the cookie until then.
+def lead_to(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = False) -> str:
+    """Return the provider's sign-in URL, and save the purpose of the visit in the session cookie.
 
     Args:
-        provider: Which one.
-        errand: What for, as `errand_of` returns it.
-        afresh: Whether the provider has to ask even who has signed in there already.
+        provider: The identity provider.
+        intent: The purpose of the visit, which `errand_of` returns afterwards.
+        afresh: Whether the provider must authenticate even a user who is already signed in there.
 
     Raises:
-        ProviderSilent: It does not answer.
+        ProviderSilent: The provider does not respond.
     """
     _described_now(provider)
-    client, back = _client(provider), address_back(provider)
-    made = client.create_authorization_url(back, **(_AFRESH if afresh else {}))
-    address: str = made.pop("url")
+    client, redirect_uri = _client(provider), address_back(provider)
+    authorization = client.create_authorization_url(redirect_uri, **(_AFRESH if afresh else {}))
+    url: str = authorization.pop("url")
     for name in [name for name in session if name.startswith(_STATE)]:
-        del session[name]  # one at a time: a cookie has little room
-    client.save_authorize_data(redirect_uri=back, errand=dict(errand), **made)
-    return address
+        del session[name]  # Keep only one attempt, because a cookie's size is limited.
+    client.save_authorize_data(redirect_uri=redirect_uri, errand=dict(intent), **authorization)
+    return url
 
 
 def errand_of(provider: Provider) -> Mapping[str, Any] | None:
-    """Return what somebody who comes back was led to the provider for; None where this browser knows nothing of it."""
-    kept = _client(provider).framework.get_state_data(session, request.args.get("state", ""))
-    return kept["errand"] if kept else None
+    """Return why the returning user was sent to the provider, or None if this browser has no such attempt."""
+    state = _client(provider).framework.get_state_data(session, request.args.get("state", ""))
+    return state["errand"] if state else None
 
 
 def read_visitor(provider: Provider) -> Visitor:
-    """Return who has come back.
+    """Return the identity of the user who has returned from the provider.
 
     Raises:
         ProviderSilent: The provider does not answer.
-        VisitRefused: It has proven nobody.
+        VisitRefused: The provider has not authenticated the user.
     """
     from web.organization.accounts.authentication.openid_client import FAILS, MISFITS, REFUSES
 
@@ -123,9 +124,9 @@ def read_visitor(provider: Provider) -> Visitor:
             raise VisitRefused("no_id_token")
         _check_audience(provider, claims)
         if provider.match_email and "email" not in claims and described(provider).get("userinfo_endpoint"):
-            more = client.userinfo(token=token)
-            if more.get("sub") == claims["sub"]:
-                claims = {**{name: more[name] for name in _PROFILE if name in more}, **claims}
+            userinfo = client.userinfo(token=token)
+            if userinfo.get("sub") == claims["sub"]:
+                claims = {**{name: userinfo[name] for name in _PROFILE if name in userinfo}, **claims}
         return _visitor(provider, claims)
     except FAILS as error:
         raise ProviderSilent(type(error).__name__) from error
@@ -135,16 +136,16 @@ def read_visitor(provider: Provider) -> Visitor:
         raise VisitRefused(type(error).__name__) from error
 
 
-def way_out(provider: Provider, back: str) -> str | None:
-    """Return the address at which one signs out of the provider, too; None where it has none.
+def way_out(provider: Provider, return_url: str) -> str | None:
+    """Return the URL that signs the user out of the provider, or None if the provider has none.
 
     Raises:
-        ProviderSilent: It does not answer.
+        ProviderSilent: The provider does not respond.
     """
     if not _described_now(provider).get("end_session_endpoint"):
         return None
-    made = _client(provider).create_logout_url(back, client_id=provider.client_id)
-    return str(made["url"])
+    logout = _client(provider).create_logout_url(return_url, client_id=provider.client_id)
+    return str(logout["url"])
 
 
 def _check_audience(provider: Provider, claims: Mapping[str, Any]) -> None:
@@ -161,22 +162,24 @@ def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
     names = (str(claims.get(name) or "") for name in ("email", "preferred_username", "name"))
     email = str(claims.get("email") or "")
     is_verified = claims.get("email_verified") in (True, "true")
-    proven, made = claims.get("auth_time"), claims["iat"]
+    authenticated_at, issued_at = claims.get("auth_time"), claims["iat"]
     return Visitor(
         issuer=provider.issuer,
         subject=subject,
         shown=display_name(provider.issuer, subject, *names),
         email=email if is_verified else "",
         has_second_step=_is_trusted(provider, claims),
-        proven_ago=dt.timedelta(seconds=int(made) - int(proven)) if proven is not None else None,
+        proven_ago=dt.timedelta(seconds=int(issued_at) - int(authenticated_at))
+        if authenticated_at is not None
+        else None,
     )
 
 
 def _is_trusted(provider: Provider, claims: Mapping[str, Any]) -> bool:
-    """Tell whether the provider has asked for a second step, as far as the installation trusts it with that."""
+    """Return whether the provider checked a second factor in a way that the installation trusts."""
     if isinstance(provider.second_factor, str):
         return {BY_PROVIDER: True, HERE: False}[provider.second_factor]
-    said = [*(claims.get("amr") or ()), claims.get("acr")]
-    if not any(said):  # Entra ID v2.0 sends `amr` only as an optional claim
+    reported_methods = [*(claims.get("amr") or ()), claims.get("acr")]
+    if not any(reported_methods):  # Entra ID v2.0 sends `amr` only as an optional claim
         warn("provider_methods_missing", provider=provider.key)
-    return any(method in said for method in provider.second_factor)
+    return any(method in reported_methods for method in provider.second_factor)

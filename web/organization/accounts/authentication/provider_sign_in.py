@@ -1,4 +1,4 @@
-"""Signing in with an account of one's office: to the provider, back again, and out of it."""
+"""The views for signing in with a work account: going to the provider, returning, and signing out there."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ from web.organization.accounts.security_log import note, warn
 
 blueprint = Blueprint("with_provider", __name__)
 SIGN_IN, BEGIN, TIE, CONFIRM = "sign_in", "begin", "tie", "confirm"
-"""What somebody is led to a provider for."""
+"""The purposes for which a user is sent to a provider.
+
+They are signing in, accepting a one-time link, linking a work account, and confirming the user's identity.
+"""
 
 _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard error, and that of ThaID
 
@@ -46,14 +49,14 @@ _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard 
 @blueprint.post("/sign-in/with/<key>")
 @public
 def start(key: str) -> Response:
-    """Lead somebody to the provider; who has come by a one-time link ties the account there to the one here."""
+    """Send the user to the provider. With the code of a one-time link, their work account will be linked."""
     provider = known(key)
-    wanted, code = own_page(request.form.get("next"), ""), request.form.get("code", "")
+    next_url, code = own_page(request.form.get("next"), ""), request.form.get("code", "")
     if not code:
-        return lead(provider, {"for": SIGN_IN, "next": wanted})
+        return lead(provider, {"for": SIGN_IN, "next": next_url})
     with reading() as read:
-        link, standing = one_time_links.find_link(read.session, code, now=read.now)
-        if link is None or standing is not Standing.OPEN:
+        link, link_status = one_time_links.find_link(read.session, code, now=read.now)
+        if link is None or link_status is not Standing.OPEN:
             flash(_("This link is no longer valid"), "due")
             return redirect(url_for("beginning.show"), code=303)
         return lead(provider, {"for": BEGIN, "link": link.id})
@@ -62,17 +65,17 @@ def start(key: str) -> Response:
 @blueprint.get(f"{PATH_BACK}<key>")
 @public
 def back(key: str) -> Response:
-    """Take in who comes back from the provider, for what they were led there."""
+    """Handle a user's return from the provider, according to why they were sent there."""
     provider = known(key)
-    errand = provider_client.errand_of(provider)
-    if errand is None:  # another window was quicker, or the page had been open for an hour
+    intent = provider_client.errand_of(provider)
+    if intent is None:  # Another window finished first, or the page was open for an hour.
         if current_user.is_authenticated:
             return redirect("/", code=303)
         return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         visitor = provider_client.read_visitor(provider)
     except ProviderSilent as error:
-        return _silent(provider, errand, error)
+        return _silent(provider, intent, error)
     except VisitRefused as error:
         warn("provider_refused", provider=provider.key, reason=str(error))
         if str(error) in _CANCELLED:
@@ -81,61 +84,61 @@ def back(key: str) -> Response:
             problem = _(
                 "%(name)s could not verify your identity. Try again, or contact your administrator.", name=provider.name
             )
-        return _problem(errand, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
+        return _problem(intent, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
     session[browser_session.CAME_WITH] = provider.key
-    if errand["for"] in {TIE, CONFIRM}:
-        return _go_on(provider, errand, visitor)
-    return _enter(provider, errand, visitor)
+    if intent["for"] in {TIE, CONFIRM}:
+        return _go_on(provider, intent, visitor)
+    return _enter(provider, intent, visitor)
 
 
 @blueprint.get("/sign-in/out-of/<key>")
 @public
 def leave(key: str) -> Response:
-    """Lead somebody who has signed out here to signing out of the provider, too."""
+    """Redirect a user who has signed out here to the provider's sign-out page."""
     provider = known(key)
     sign_in = composition().settings.site_url + url_for("accounts.sign_in")
     try:
-        address = provider_client.way_out(provider, sign_in)
+        url = provider_client.way_out(provider, sign_in)
     except ProviderSilent:
-        address = None
-    if address is None:
+        url = None
+    if url is None:
         flash(
             _("%(name)s offers no way to sign out from here. Close all windows of the browser.", name=provider.name),
             "due",
         )
         return redirect(url_for("accounts.sign_in"), code=303)
-    return redirect(address, code=303)
+    return redirect(url, code=303)
 
 
 def known(key: str) -> Provider:
-    """Return a provider, or answer that there is no such page."""
+    """Return a configured provider, or abort with 404."""
     provider = provider_named(key)
     if provider is None:
         abort(404)
     return provider
 
 
-def lead(provider: Provider, errand: Mapping[str, Any], *, afresh: bool = False) -> Response:
-    """Answer a form with a page that goes on to the provider: browsers let no form lead to another site."""
+def lead(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = False) -> Response:
+    """Return a page that forwards to the provider, because browsers block a form's redirect to another site."""
     try:
-        address = provider_client.lead_to(provider, errand, afresh=afresh)
+        url = provider_client.lead_to(provider, intent, afresh=afresh)
     except ProviderSilent as error:
-        return _silent(provider, errand, error)
-    answer = make_response(render_template("accounts/leaving.html", provider=provider, address=address))
-    answer.headers["Refresh"] = f"0; url={address}"
-    return answer
+        return _silent(provider, intent, error)
+    response = make_response(render_template("accounts/leaving.html", provider=provider, address=url))
+    response.headers["Refresh"] = f"0; url={url}"
+    return response
 
 
-def _silent(provider: Provider, errand: Mapping[str, Any], error: ProviderSilent) -> Response:
+def _silent(provider: Provider, intent: Mapping[str, Any], error: ProviderSilent) -> Response:
     warn("provider_silent", provider=provider.key, reason=str(error))
-    told = _("%(name)s is not responding at the moment. Try again in a few minutes.", name=provider.name)
-    if errand["for"] in {SIGN_IN, BEGIN}:
-        told += f" {_way_in_meanwhile()}"
-    return _problem(errand, told, HTTPStatus.SERVICE_UNAVAILABLE)
+    message = _("%(name)s is not responding at the moment. Try again in a few minutes.", name=provider.name)
+    if intent["for"] in {SIGN_IN, BEGIN}:
+        message += f" {_way_in_meanwhile()}"
+    return _problem(intent, message, HTTPStatus.SERVICE_UNAVAILABLE)
 
 
 def _way_in_meanwhile() -> str:
-    """Say how to come in while a provider is down: most people have never set a password."""
+    """Explain how to sign in while a provider is down. Most people have never set a password."""
     settings = composition().settings
     if not settings.emergency_account and has_mail(settings):
         return str(
@@ -158,24 +161,24 @@ def _way_in_meanwhile() -> str:
 
 
 def _problem(errand: Mapping[str, Any], told: str, status: HTTPStatus) -> Response:
-    """Say what went wrong, on the page from which somebody set out."""
+    """Show an error on the page from which the user started."""
     if errand["for"] not in {TIE, CONFIRM}:
         return refused(told, status, wanted=errand.get("next", ""))
     flash(told, "due")
     return redirect(url_for("own_identities.show"), code=303)
 
 
-def _enter(provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> Response:
-    """Sign somebody in whose account is known here, or becomes so now."""
+def _enter(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
+    """Sign in a visitor whose work account is already linked, or can be linked now."""
 
-    def act(uow: UnitOfWork) -> tuple[Account | None, Entrance | None]:
-        account = _account(uow, provider, errand, visitor)
+    def open_session(uow: UnitOfWork) -> tuple[Account | None, Entrance | None]:
+        account = _account(uow, provider, intent, visitor)
         if account is None or not account.is_open(uow.now):
             return account, None
         return account, browser_session.open_entrance(uow, account, is_enough=visitor.has_second_step)
 
     try:
-        account, entrance = transact(act, actor=SYSTEM)
+        account, entrance = transact(open_session, actor=SYSTEM)
     except _OpensAnother:
         warn("identity_refused", provider=provider.key)
         return refused(_opens_another(provider), HTTPStatus.CONFLICT)
@@ -193,18 +196,18 @@ def _enter(provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> R
     if entrance is None:
         warn("visitor_refused", provider=provider.key, account=account.id)
         return refused(_("Your account here is closed. Ask your administrator."), HTTPStatus.FORBIDDEN)
-    return let_in(entrance, account.id, wanted=errand.get("next", ""), provider=provider.key)
+    return let_in(entrance, account.id, wanted=intent.get("next", ""), provider=provider.key)
 
 
 class _OpensAnother(Exception):
     """Expected an account of the provider that opens none here yet; the link that was used stays open."""
 
 
-def _account(uow: UnitOfWork, provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> Account | None:
-    """Return whose account a visitor's opens: by a one-time link, by what is known, by a verified address."""
+def _account(uow: UnitOfWork, provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Account | None:
+    """Return a visitor's account, found by a one-time link, a linked identity or a verified email address."""
     settings = composition().settings
-    if errand["for"] == BEGIN:
-        link = uow.session.get(OneTimeLink, errand["link"])
+    if intent["for"] == BEGIN:
+        link = uow.session.get(OneTimeLink, intent["link"])
         if link is None or not one_time_links.use_link(uow.session, link.id, now=uow.now):
             return None
         account = uow.session.get_one(Account, link.account_id)
@@ -213,49 +216,49 @@ def _account(uow: UnitOfWork, provider: Provider, errand: Mapping[str, Any], vis
         keep_use(uow, account, link.id)
         one_time_links.end_links(uow.session, [account.id], now=uow.now)
         return account
-    found = identities.account_of(uow.session, visitor, settings, now=uow.now)
-    if found is None and provider.match_email:
+    linked_account = identities.account_of(uow.session, visitor, settings, now=uow.now)
+    if linked_account is None and provider.match_email:
         return identities.account_by_address(uow.session, visitor, settings, now=uow.now)
-    return found
+    return linked_account
 
 
-def _go_on(provider: Provider, errand: Mapping[str, Any], visitor: Visitor) -> Response:
-    """Tie a visitor's account to the one that is signed in, or take it as proof that it is still the same person."""
-    if not current_user.is_authenticated or current_user.account_id != errand["account"]:
+def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
+    """Link a work account to the signed-in account, or accept it as confirmation of the user's identity."""
+    if not current_user.is_authenticated or current_user.account_id != intent["account"]:
         return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
-    account_id, session_id, wanted = current_user.account_id, current_user.session_id, errand.get("next", "")
-    ties, settings = errand["for"] == TIE, composition().settings
+    account_id, session_id, next_url = current_user.account_id, current_user.session_id, intent.get("next", "")
+    is_linking, settings = intent["for"] == TIE, composition().settings
 
-    def act(uow: UnitOfWork) -> str | None:
-        if ties:
+    def verify_and_renew(uow: UnitOfWork) -> str | None:
+        if is_linking:
             if not identities.tie(
                 uow.session, uow.session.get_one(Account, account_id), visitor, settings, now=uow.now
             ):
                 return None
         else:
-            found = identities.account_of(uow.session, visitor, settings, now=uow.now)
-            asked_ago = uow.now - dt.datetime.fromtimestamp(errand.get("asked_at", 0), dt.UTC)
+            linked_account = identities.account_of(uow.session, visitor, settings, now=uow.now)
+            asked_ago = uow.now - dt.datetime.fromtimestamp(intent.get("asked_at", 0), dt.UTC)
             is_fresh = auth_time.is_fresh(uow.session, provider, visitor.proven_ago, asked_ago=asked_ago)
             if not is_fresh:
                 reason = "auth_time_missing" if visitor.proven_ago is None else "auth_time_stale"
                 warn("provider_refused", provider=provider.key, reason=reason)
-            if found is None or found.id != account_id or not is_fresh:
+            if linked_account is None or linked_account.id != account_id or not is_fresh:
                 return None
-        return sessions.renew(uow.session, session_id, now=uow.now, confirmed=not ties)
+        return sessions.renew(uow.session, session_id, now=uow.now, confirmed=not is_linking)
 
-    token = transact(act)
+    token = transact(verify_and_renew)
     if token is None:
-        warn("identity_refused" if ties else "confirmation_failed", account=account_id, provider=provider.key)
-        told = _("%(name)s has not confirmed that it is you.", name=provider.name)
-        flash(_opens_another(provider) if ties else told, "due")
+        warn("identity_refused" if is_linking else "confirmation_failed", account=account_id, provider=provider.key)
+        message = _("%(name)s has not confirmed that it is you.", name=provider.name)
+        flash(_opens_another(provider) if is_linking else message, "due")
         return redirect(url_for("own_identities.show"), code=303)
     browser_session.give_renewed(token)
-    note("identity_tied" if ties else "confirmed", account=account_id, provider=provider.key)
-    if ties:
+    note("identity_tied" if is_linking else "confirmed", account=account_id, provider=provider.key)
+    if is_linking:
         flash(_("From now on you can sign in with %(name)s.", name=provider.name), "done")
     else:
         flash(_("Your identity is confirmed, but the action was not carried out. Please repeat it."), "due")
-    return redirect(wanted or url_for("own_identities.show"), code=303)
+    return redirect(next_url or url_for("own_identities.show"), code=303)
 
 
 def _opens_another(provider: Provider) -> str:

@@ -1,4 +1,4 @@
-"""Whether a provider answers just now: looked at before people are sent there, and remembered for a moment."""
+"""Checks whether a provider is reachable before users are sent there, and caches the result briefly."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ from web.core.config.providers import Provider
 from web.core.outbound.http_client import AddressForbidden, NoAnswer, ProxyUnsupported, request
 
 REMEMBERED: Final = dt.timedelta(seconds=20)
-_PATIENCE, _WHOLE_PATIENCE = 3.0, 4.0  # seconds: somebody waits for it
+_PATIENCE, _WHOLE_PATIENCE = 3.0, 4.0  # in seconds; short because a user is waiting
 _SEEN: Final = "saanphaen_providers_seen"
 
 
 def trouble_with(provider: Provider) -> str:
-    """Return why a provider cannot be used now, as a code for the log; empty where it answers."""
-    seen: dict[str, tuple[dt.datetime, str]] = current_app.extensions.setdefault(_SEEN, {})
+    """Return a log code for why a provider cannot be used now, or an empty string if it responds."""
+    statuses: dict[str, tuple[dt.datetime, str]] = current_app.extensions.setdefault(_SEEN, {})
     now = composition().engine.clock.now()
-    looked_at, trouble = seen.get(provider.issuer, (None, ""))
-    if looked_at is None or not dt.timedelta() <= now - looked_at < REMEMBERED:
-        trouble = _look(provider)
-        seen[provider.issuer] = now, trouble
-    return trouble
+    checked_at, failure = statuses.get(provider.issuer, (None, ""))
+    if checked_at is None or not dt.timedelta() <= now - checked_at < REMEMBERED:
+        failure = _look(provider)
+        statuses[provider.issuer] = now, failure
+    return failure
 
 
 def _look(provider: Provider) -> str:
@@ -34,12 +34,17 @@ def _look(provider: Provider) -> str:
 
     host = (urlsplit(provider.issuer).hostname or "").rstrip(".")
     try:
-        trusts = trusted_certificates()
-        said = request(
-            "GET", provider.document, allowed={host}, trusts=trusts, patience=_PATIENCE, whole_patience=_WHOLE_PATIENCE
+        ssl_context = trusted_certificates()
+        response = request(
+            "GET",
+            provider.document,
+            allowed={host},
+            trusts=ssl_context,
+            patience=_PATIENCE,
+            whole_patience=_WHOLE_PATIENCE,
         )
     except (AddressForbidden, ProxyUnsupported):  # only the OIDC client handles non-ASCII names and https:// proxies
         return ""
     except (OSError, NoAnswer) as error:
         return str(error) if isinstance(error, NoAnswer) else type(error).__name__
-    return "" if said.status < HTTPStatus.INTERNAL_SERVER_ERROR else str(said.status)
+    return "" if response.status < HTTPStatus.INTERNAL_SERVER_ERROR else str(response.status)

@@ -1,4 +1,4 @@
-"""The page that a one-time link opens: set a password, see under which name one signs in, and be signed in."""
+"""The page that a one-time link opens. It sets a password, shows the sign-in name and signs the user in."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ blueprint = Blueprint("beginning", __name__)
 @blueprint.get("/begin")
 @public
 def show() -> str:
-    """Ask for the code of a link; the page takes it from behind the # of its address by itself.
+    """Ask for the code of a link. The page fills it in automatically from the URL's fragment.
 
-    Programs that look through mail open every address in it: by that nothing is used up.
+    Mail scanners open every URL in an email, so opening this page does not use up the link.
     """
     return _code_page()
 
@@ -44,25 +44,25 @@ def show() -> str:
 @blueprint.post("/begin")
 @public
 def go_on() -> tuple[str, int] | Response:
-    """Show whose password the link sets; with a new password, set it and sign the person in."""
-    new, again = request.form.get("new_password"), request.form.get("again", "")
+    """Show whose password the link sets or, if a new password was submitted, set it and sign the person in."""
+    password, repeated = request.form.get("new_password"), request.form.get("again", "")
     with reading() as read:
-        link, standing = _link(read)
-        if new is None or link is None or standing is not Standing.OPEN:
-            return _page(read, link, standing, [])
+        link, link_status = _link(read)
+        if password is None or link is None or link_status is not Standing.OPEN:
+            return _page(read, link, link_status, [])
         account = read.session.get_one(Account, link.account_id)
         if not may_use_password(account.login, composition().settings):
-            return _page(read, link, standing, [])
-        if errors := problems_of(new, again, own=own_words(read.session, account)):
-            return _page(read, link, standing, errors)
-        account_id, link_id, purpose, stored = account.id, link.id, link.purpose, account.password_hash
-    if stored and (problem := _problem_with_repeating(account_id, stored, new)):
+            return _page(read, link, link_status, [])
+        if errors := problems_of(password, repeated, own=own_words(read.session, account)):
+            return _page(read, link, link_status, errors)
+        account_id, link_id, purpose, stored_hash = account.id, link.id, link.purpose, account.password_hash
+    if stored_hash and (problem := _problem_with_repeating(account_id, stored_hash, password)):
         with reading() as read:
             return _page(read, *_link(read), [FormError("new_password", problem)])
     with computing():
-        hashed = hash_password(new)
+        hashed = hash_password(password)
     entrance = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
-    if entrance is None:  # somebody was faster
+    if entrance is None:  # Another request used the link first.
         return _code_page(Standing.USED), 422
     note("password_set_by_link", account=account_id, purpose=purpose)
     return let_in(entrance, account_id)
@@ -70,7 +70,7 @@ def go_on() -> tuple[str, int] | Response:
 
 @blueprint.errorhandler(CSRFError)
 def show_anew(_error: CSRFError) -> tuple[str, int]:
-    """Show the page once more to who signed in or out in another window meanwhile: the code is still in the form."""
+    """Show the page again if the user has signed in or out in another window. The form still contains the code."""
     with reading() as read:
         page, _status = _page(read, *_link(read), [])
         return page, 400
@@ -80,10 +80,10 @@ def _link(read: Reading) -> tuple[OneTimeLink | None, Standing]:
     return one_time_links.find_link(read.session, request.form.get("code", ""), now=read.now)
 
 
-def _problem_with_repeating(account_id: int, stored: str, new: str) -> str:
-    """Return what is wrong with a password that the account has already.
+def _problem_with_repeating(account_id: int, stored_hash: str, password: str) -> str:
+    """Return an error message if the new password is the account's current one.
 
-    It is counted like an attempt to sign in: who has found a link shall not learn the password by guessing.
+    The check counts like a sign-in attempt, so that somebody who finds a link cannot use it to guess the password.
     """
     buckets = lockout.confirm_buckets(account_id, settings=composition().settings)
     wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
@@ -91,11 +91,11 @@ def _problem_with_repeating(account_id: int, stored: str, new: str) -> str:
         warn("password_repetition_throttled", account=account_id)
         return wait_words(wait)
     with computing():
-        return same_as_before() if is_password(stored, new) else ""
+        return same_as_before() if is_password(stored_hash, password) else ""
 
 
 def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -> Entrance | None:
-    """Use the link up for a new password and open a session in the place of the one that this browser has."""
+    """Use up the link, set the password, and open a session that replaces the browser's current one."""
     account = service.get_account(uow.session, account_id)
     if account is None or not one_time_links.use_link(uow.session, link_id, now=uow.now):
         return None
@@ -106,7 +106,7 @@ def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -
 
 
 def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: list[FormError]) -> tuple[str, int]:
-    """Return the form for a password; of a link that opens nothing the page that says what to do."""
+    """Return the password form or, for an invalid link, the page that explains what to do."""
     if link is None or standing is not Standing.OPEN:
         warn("link_refused", account=link.account_id if link is not None else None, reason=standing)
         return _code_page(standing, link), 422
@@ -129,10 +129,10 @@ def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: l
     return page, 422 if errors else 200
 
 
-def _code_page(standing: Standing | None = None, link: OneTimeLink | None = None) -> str:
-    return render_template("accounts/begin.html", standing=standing, link=link, comes_back_to=_address())
+def _code_page(link_status: Standing | None = None, link: OneTimeLink | None = None) -> str:
+    return render_template("accounts/begin.html", standing=link_status, link=link, comes_back_to=_address())
 
 
 def _address() -> str:
-    """Return the link that has opened this page, to which a change of the language leads back."""
+    """Return the URL that opened this page, so that changing the language can return to it."""
     return url_for("beginning.show", _anchor=request.form.get("code", "")[:_LONGEST_CODE] or None)

@@ -1,7 +1,7 @@
 """The pages for signing in and out.
 
 They cover the name and password, two-factor authentication, the choice of a capacity and the demo's one-click sign-in.
-The sign-in page, and the answer to a form that came too late, say why the browser's session has ended.
+The sign-in page explains why the browser's session has ended, as does the response to a form sent after that.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT:
 
 
 def position_over() -> ErrorText | None:
-    """Return the words for a form that was sent after a position had ended; it is shown, but not sent again."""
+    """Return the error text for a form that was sent after a position ended. The form is shown but not resent."""
     try:
         return _POSITION_OVER.get(why_here())
     except (DatabaseUnavailable, DBAPIError):
@@ -74,7 +74,7 @@ def position_over() -> ErrorText | None:
 
 
 def why_here() -> EndReason | None:
-    """Return why somebody who was signed in has to sign in again; None where nobody was, or somebody is."""
+    """Return why this browser's session ended, or None if it had none or is still signed in."""
     token = browser_session.present_token()
     if token is None or current_user.is_authenticated:
         return None
@@ -94,14 +94,14 @@ def sign_in() -> str:
 def sign_in_submit() -> tuple[str, int] | Response:
     """Check name and password.
 
-    The same is read, written and hashed whether the name is unknown, its account is closed or the password is wrong.
+    The same queries and hashing happen whether the name is unknown, the account is closed or the password is wrong.
     """
-    typed, password = request.form.get("login", ""), request.form.get("password", "")
+    typed_login, password = request.form.get("login", ""), request.form.get("password", "")
     with reading() as read:
-        account = find_account(read.session, typed, now=read.now)
-        login = account.login if account is not None else service.clean_login(typed)
+        account = find_account(read.session, typed_login, now=read.now)
+        login = account.login if account is not None else service.clean_login(typed_login)
         is_open = account is not None and account.is_open(read.now) and may_use_password(login, composition().settings)
-        stored = account.password_hash if account is not None and is_open else None
+        stored_hash = account.password_hash if account is not None and is_open else None
         account_id = account.id if account is not None else None
         buckets = lockout.sign_in_buckets(
             login,
@@ -111,21 +111,21 @@ def sign_in_submit() -> tuple[str, int] | Response:
             settings=composition().settings,
         )
         wait = lockout.waiting(read.session, buckets, read.now)
-    renewed: str | None = None
+    verified_hash: str | None = None
     if wait is None:
-        with computing():  # counted in here: of many who come at once, only those count whose turn it is
+        with computing():  # Count the attempt in here, so that attempts that are still queued do not count.
             wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
-            if wait is None and is_password(stored, password):
-                renewed = hash_password(password) if is_outdated(stored or "") else stored
+            if wait is None and is_password(stored_hash, password):
+                verified_hash = hash_password(password) if is_outdated(stored_hash or "") else stored_hash
     if wait is not None:
         warn("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
         return refused(_too_many(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds()))
-    if renewed is None:
+    if verified_hash is None:
         warn("sign_in_failed", account=account_id)
-        return refused(_wrong(typed), 422)
-    entrance = transact(lambda uow: _open(uow, login, stored, renewed, buckets), actor=SYSTEM)
-    if entrance is None:  # closed, or the password was changed, while it was being compared
-        return refused(_wrong(typed), 422)
+        return refused(_wrong(typed_login), 422)
+    entrance = transact(lambda uow: _open(uow, login, stored_hash, verified_hash, buckets), actor=SYSTEM)
+    if entrance is None:  # The account was closed, or its password changed, during the check.
+        return refused(_wrong(typed_login), 422)
     return let_in(entrance, account_id)
 
 
@@ -145,44 +145,46 @@ def second_step_submit() -> tuple[str, int] | str | Response:
     """Check the code of the authenticator, or a recovery code."""
     settings = composition().settings
     with reading() as read:
-        opened = _second_step(read)
-        if opened is None:
+        web_session = _second_step(read)
+        if web_session is None:
             return _begin_again()
-        known = sessions.is_known_address(read.session, opened.login, request.remote_addr or "")
-        buckets = lockout.code_buckets(opened.account_id, request.remote_addr or "", known=known, settings=settings)
+        is_known_address = sessions.is_known_address(read.session, web_session.login, request.remote_addr or "")
+        buckets = lockout.code_buckets(
+            web_session.account_id, request.remote_addr or "", known=is_known_address, settings=settings
+        )
         wait = lockout.waiting(read.session, buckets, read.now)
     wait = wait or transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
-        warn("second_step_throttled", account=opened.account_id, session=opened.id)
+        warn("second_step_throttled", account=web_session.account_id, session=web_session.id)
         return _code_page(_too_many(minutes_of(wait))), 429
     try:
         with reading() as read:
-            typed = request.form.get("code", "")
-            proof = two_factor.find_proof(read.session, opened.account_id, typed, present_sealer(), read.now)
+            typed_code = request.form.get("code", "")
+            proof = two_factor.find_proof(read.session, web_session.account_id, typed_code, present_sealer(), read.now)
     except SealBroken:
-        warn("second_factor_unreadable", account=opened.account_id)
+        warn("second_factor_unreadable", account=web_session.account_id)
         return _code_page(_("The authenticator cannot be checked at the moment. Use a recovery code.")), 422
     entrance = None
     if proof is not None:
-        entrance = transact(lambda uow: _pass_second_step(uow, opened, proof, buckets), actor=SYSTEM)
+        entrance = transact(lambda uow: _pass_second_step(uow, web_session, proof, buckets), actor=SYSTEM)
     if proof is None or entrance is None:
-        warn("second_step_failed", account=opened.account_id, session=opened.id)
+        warn("second_step_failed", account=web_session.account_id, session=web_session.id)
         return _code_page(_("This code is incorrect or has already been used. Enter the one shown now.")), 422
     if proof.recovery_code is not None:
         with reading() as read:
-            left = two_factor.recovery_codes_left(read.session, opened.account_id)
-        note("recovery_code_used", account=opened.account_id, left=left)
-        told = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", left)
-        answer = let_in(entrance, opened.account_id)
-        flash(told, "due" if left <= two_factor.FEW_LEFT else "done")
-        return answer
-    return let_in(entrance, opened.account_id)
+            codes_left = two_factor.recovery_codes_left(read.session, web_session.account_id)
+        note("recovery_code_used", account=web_session.account_id, left=codes_left)
+        message = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", codes_left)
+        response = let_in(entrance, web_session.account_id)
+        flash(message, "due" if codes_left <= two_factor.FEW_LEFT else "done")
+        return response
+    return let_in(entrance, web_session.account_id)
 
 
 @blueprint.get("/sign-out")
 @public
 def ask_sign_out() -> str:
-    """Offer the button to whoever has typed the address: a link that somebody sends signs nobody out."""
+    """Show a sign-out button. A GET request does not sign out, so a link from somebody else cannot either."""
     return render_template("accounts/sign_out.html")
 
 
@@ -192,26 +194,26 @@ def sign_out() -> Response:
     """End this session."""
     if current_user.is_authenticated:
         note("signed_out", account=current_user.account_id, session=current_user.session_id)
-    came_with = session.pop(browser_session.CAME_WITH, None)
+    provider_key = session.pop(browser_session.CAME_WITH, None)
     transact(browser_session.give_up, actor=SYSTEM)
     flash(_("You have signed out."), "done")
-    return redirect(url_for("accounts.sign_in", left=came_with), code=303)
+    return redirect(url_for("accounts.sign_in", left=provider_key), code=303)
 
 
 @blueprint.post("/capacity")
 @signed_in
 def capacity() -> Response:
-    """Act in another of one's positions from now on; with its rights the session gets a new token."""
-    chosen = next((held for held in current_user.capacities if held.id == request.form.get("capacity")), None)
+    """Switch to another of the user's positions. The session gets a new token, because its rights change."""
+    chosen = next((option for option in current_user.capacities if option.id == request.form.get("capacity")), None)
     if chosen is None:
         abort(403)
     session_id = current_user.session_id
 
-    def act(uow: UnitOfWork) -> str:
+    def switch_capacity(uow: UnitOfWork) -> str:
         sessions.choose_capacity(uow.session, session_id, chosen.id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    browser_session.give_renewed(transact(act))
+    browser_session.give_renewed(transact(switch_capacity))
     flash(_("You are now working as %(title)s.", title=chosen.called), "done")
     return redirect(own_page(request.form.get("next"), "/"), code=303)
 
@@ -219,50 +221,51 @@ def capacity() -> Response:
 @blueprint.post("/demo/switch")
 @public
 def demo_switch() -> Response:
-    """Become a demo person; exists in demo mode only, and only on this machine."""
+    """Sign in as a demo person. This works only in demo mode, and only from the local machine."""
     if not is_demo_visitor():
         abort(404)
 
-    def act(uow: UnitOfWork) -> Entrance | None:
+    def open_demo_session(uow: UnitOfWork) -> Entrance | None:
         account = service.find_account_of_person(uow.session, request.form.get("person", ""), now=uow.now)
         if account is None:
             return None
         return browser_session.open_entrance(uow, account, capacity=request.form.get("capacity", ""), is_enough=True)
 
-    entrance = transact(act, actor=SYSTEM)
+    entrance = transact(open_demo_session, actor=SYSTEM)
     if entrance is None:
         abort(404)
     return let_in(entrance, None)
 
 
 def _open(
-    uow: UnitOfWork, login: str, stored: str | None, renewed: str | None, buckets: Sequence[Bucket]
+    uow: UnitOfWork, login: str, stored_hash: str | None, verified_hash: str | None, buckets: Sequence[Bucket]
 ) -> Entrance | None:
+    """Open a session after a correct password, unless the account has been closed or its password changed."""
     account = service.find_account(uow.session, login, now=uow.now)
-    if account is None or account.password_hash != stored:
+    if account is None or account.password_hash != stored_hash:
         return None
     lockout.refund(uow.session, buckets)
-    account.password_hash = renewed
+    account.password_hash = verified_hash
     return browser_session.open_entrance(uow, account)
 
 
 def _pass_second_step(
-    uow: UnitOfWork, opened: OpenSession, proof: two_factor.Proof, buckets: Sequence[Bucket]
+    uow: UnitOfWork, web_session: OpenSession, proof: two_factor.Proof, buckets: Sequence[Bucket]
 ) -> Entrance | None:
-    """Let a sign-in go on with a code that is right, unless it was used up, or the account closed, meanwhile."""
+    """Complete a sign-in with a correct code, unless the code was used or the account closed in the meantime."""
     settings = composition().settings
     token = browser_session.second_step_token() or ""
     if sessions.find_second_step(uow.session, token, now=uow.now, settings=settings) is None:
         return None
-    if not two_factor.use_up(uow.session, opened.account_id, proof, now=uow.now):
+    if not two_factor.use_up(uow.session, web_session.account_id, proof, now=uow.now):
         return None
     lockout.refund(uow.session, buckets)
-    renewed = sessions.promote(uow.session, opened.id, Stage.FULL, now=uow.now, settings=settings)
-    return Entrance(opened.id, renewed, Stage.FULL, settle_language(uow, opened.person_id))
+    new_token = sessions.promote(uow.session, web_session.id, Stage.FULL, now=uow.now, settings=settings)
+    return Entrance(web_session.id, new_token, Stage.FULL, settle_language(uow, web_session.person_id))
 
 
 def let_in(entrance: Entrance, account_id: int | None, *, wanted: str | None = None, **facts: str) -> Response:
-    """Give the browser its session and go where the person wanted to go, as the form says unless given."""
+    """Give the browser its session, and redirect to the requested page. By default, the form names that page."""
     wanted = own_page(request.form.get("next") if wanted is None else wanted, "")
     browser_session.give(entrance)
     if entrance.stage is Stage.CODE:
@@ -282,22 +285,22 @@ def _second_step(read: Reading) -> OpenSession | None:
 
 
 def _begin_again() -> Response:
-    if current_user.is_authenticated:  # came back to the form by the browser's own button
+    if current_user.is_authenticated:  # The user returned with the browser's Back button.
         return redirect(own_page(request.values.get("next"), "/"), code=303)
     flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
     return redirect(url_for("accounts.sign_in", next=own_page(request.values.get("next"), "") or None), code=303)
 
 
 def _wrong(typed: str) -> str:
-    """Say that name or password is wrong; with an address also what to do where colleagues have the same one."""
-    told = _("Incorrect name or password.")
+    """Return the message for a wrong name or password. For an email address, add advice about shared addresses."""
+    message = _("Incorrect name or password.")
     if "@" not in typed:
-        return str(told)
+        return str(message)
     shared = _(
         "If you share an email address with colleagues, sign in with your six-digit account name. To get it, use "
         "“Forgotten your password?” or ask an administrator."
     )
-    return f"{told} {shared}"
+    return f"{message} {shared}"
 
 
 def _too_many(minutes: int) -> str:
@@ -311,19 +314,19 @@ def _too_many(minutes: int) -> str:
 
 
 def refused(problem: str, status: int, *, retry_after: int | None = None, wanted: str = "") -> Response:
-    """Return the page for signing in with what went wrong."""
-    answer = make_response(_sign_in_page(problem, wanted), status)
+    """Return the sign-in page with an error message."""
+    response = make_response(_sign_in_page(problem, wanted), status)
     if retry_after is not None:
-        answer.headers["Retry-After"] = str(retry_after)
-    return answer
+        response.headers["Retry-After"] = str(retry_after)
+    return response
 
 
 def _code_page(problem: str = "") -> str:
-    wanted = own_page(request.values.get("next"), "")
-    return render_template("accounts/second_step.html", problem=problem, wanted=wanted)
+    next_url = own_page(request.values.get("next"), "")
+    return render_template("accounts/second_step.html", problem=problem, wanted=next_url)
 
 
-def _sign_in_page(problem: str = "", wanted: str = "") -> str:
+def _sign_in_page(problem: str = "", next_url: str = "") -> str:
     groups: Sequence[DemoUnit] = ()
     demo, settings = is_demo_visitor(), composition().settings
     if demo:
@@ -334,9 +337,11 @@ def _sign_in_page(problem: str = "", wanted: str = "") -> str:
         problem=problem,
         why=WHY.get(reason, "") if not problem and (reason := why_here()) else "",
         login=request.form.get("login", ""),
-        wanted=own_page(wanted or request.values.get("next"), ""),
+        wanted=own_page(next_url or request.values.get("next"), ""),
         providers=settings.sign_in_providers,
-        left=next((each for each in settings.sign_in_providers if each.key == request.args.get("left")), None),
+        left=next(
+            (provider for provider in settings.sign_in_providers if provider.key == request.args.get("left")), None
+        ),
         only_emergency=bool(settings.emergency_account),
         demo=demo,
         groups=groups,
@@ -344,7 +349,7 @@ def _sign_in_page(problem: str = "", wanted: str = "") -> str:
 
 
 def is_demo_visitor() -> bool:
-    """Tell whether one click may make a visitor somebody: in demo mode, to a browser of this machine."""
+    """Return whether one-click sign-in is allowed, which requires demo mode and a browser on the local machine."""
     if not composition().settings.demo:
         return False
     try:

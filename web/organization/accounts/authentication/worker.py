@@ -1,4 +1,4 @@
-"""The worker's part in a forgotten password: whoever asked for a new one gets a letter with a link."""
+"""The scheduled job that emails a link to people who have asked for a new password."""
 
 from __future__ import annotations
 
@@ -20,28 +20,30 @@ _AT_ONCE: Final = 50
 
 
 class PasswordRequests:
-    """A duty of the engine: the requests that the sign-in page has noted."""
+    """A scheduled job that handles the requests recorded by the forgotten password page."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the oldest request was made."""
-        found: dt.datetime | None = session.scalar(select(func.min(PasswordRequest.asked_at)))
-        return found
+        oldest: dt.datetime | None = session.scalar(select(func.min(PasswordRequest.asked_at)))
+        return oldest
 
     def run(self, uow: UnitOfWork) -> int:
-        """Answer some requests; those for names that nobody has, and for people without an address, only end."""
+        """Handle a batch of requests. Requests for unknown names or people without an email are only deleted."""
         oldest = select(PasswordRequest.id).order_by(PasswordRequest.id).limit(_AT_ONCE)
-        taken = delete(PasswordRequest).where(PasswordRequest.id.in_(oldest)).returning(PasswordRequest.account_id)
-        asked = uow.session.scalars(taken).all()
-        if asked and has_mail(self._settings):
-            known = {account for account in asked if account is not None}
+        pop_requests = (
+            delete(PasswordRequest).where(PasswordRequest.id.in_(oldest)).returning(PasswordRequest.account_id)
+        )
+        requested_ids = uow.session.scalars(pop_requests).all()
+        if requested_ids and has_mail(self._settings):
+            account_ids = {account for account in requested_ids if account is not None}
             accounts = uow.session.scalars(
                 select(Account)
                 .join(Person, Person.id == Account.person_id)
-                .where(Account.id.in_(known), are_open(uow.now), Person.email.is_not(None))
+                .where(Account.id.in_(account_ids), are_open(uow.now), Person.email.is_not(None))
             ).all()
             admitted = admit(uow.session, accounts, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
             post(uow.session, admitted, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
-        return len(asked)
+        return len(requested_ids)

@@ -18,14 +18,14 @@ _LEEWAY: Final = dt.timedelta(minutes=1)
 
 
 def is_fresh(session: Session, provider: Provider, proven_ago: dt.timedelta | None, *, asked_ago: dt.timedelta) -> bool:
-    """Tell whether the user authenticated after the request. Comparing durations needs no synchronised clocks."""
+    """Return whether the user authenticated after the request. Comparing durations needs no synchronised clocks."""
     if proven_ago is None:
         return not is_required(session, provider)
     return -_LEEWAY <= proven_ago <= min(asked_ago + _LEEWAY, CONFIRMED_FOR)
 
 
 def is_required(session: Session, provider: Provider) -> bool:
-    """Tell whether a provider must send `auth_time`. Its setting overrides the exception from an upgrade."""
+    """Return whether a provider must send `auth_time`. Its setting overrides the exception from an upgrade."""
     if provider.require_auth_time is not None:
         return provider.require_auth_time
     clients = session.scalars(select(AuthTimeException.client_id).filter_by(issuer=provider.issuer))
@@ -38,6 +38,6 @@ def record_exceptions(session: Session, providers: Sequence[Provider], *, all_ar
         return
     linked = delete(AuthTimeException).filter_by(client_id=None).returning(AuthTimeException.issuer)
     issuers = set(session.scalars(linked))
-    older = (one for one in providers if all_are_older or one.issuer in issuers)
-    session.add_all(AuthTimeException(issuer=one.issuer, client_id=one.client_id) for one in older)
+    older = (provider for provider in providers if all_are_older or provider.issuer in issuers)
+    session.add_all(AuthTimeException(issuer=provider.issuer, client_id=provider.client_id) for provider in older)
     session.flush()

@@ -1,11 +1,10 @@
-"""Waiting times against guessing: attempts are counted in buckets before anything is compared, in every process alike.
+"""Slows down guessing. Attempts are counted in buckets, shared by all processes, before any secret is checked.
 
-A bucket lets a number of attempts pass at once and forgets them one by one. Beyond it every further attempt makes the
-next wait longer, up to a limit: nobody is ever locked out for good, and what an attacker sends while waiting counts
-for nothing.
+A bucket allows a number of attempts without delay and forgets them gradually. Each further attempt lengthens the next
+wait, up to a limit. Nobody is locked out permanently, and attempts made during a wait are not counted.
 
-Whoever signs in from an address from which the same account has signed in before is counted apart from the rest of
-the world: strangers who guess at a name do not keep its owner out.
+Attempts from an IP address that the account has signed in from before are counted separately. Strangers who guess at an
+account therefore do not lock out its owner.
 """
 
 from __future__ import annotations
@@ -27,23 +26,23 @@ from engine import Prepared, UtcDateTime
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, Throttle
 
-KEPT: Final = dt.timedelta(days=1)  # after the last wait; by then everything is forgiven
+KEPT: Final = dt.timedelta(days=1)  # after the last wait; all attempts are forgotten by then
 MOST_SHOWN: Final = 200
-_ROUNDING: Final = 1e-6  # an attempt that is all but forgiven counts for nothing
+_ROUNDING: Final = 1e-6  # An attempt that is almost forgotten does not count.
 _HOUR: Final = dt.timedelta(hours=1)
 _MINUTE: Final = dt.timedelta(minutes=1)
 _CODES: Final = 5  # attempts at a code of six digits, or at confirming a password
-_LETTERS: Final = 3  # with links for a new password, to one account
-_SWEPT: Final = 100  # rows that count for nothing any more, deleted by an attempt
-_PREFIX: Final = 64  # of IPv6: what one subscriber gets
+_LETTERS: Final = 3  # per account
+_SWEPT: Final = 100  # expired rows that one attempt deletes
+_PREFIX: Final = 64  # the network that one subscriber gets
 _AT_ONCE: Final = dt.timedelta(0)
 
 
 @dataclass(frozen=True, slots=True)
 class Limit:
-    """How many attempts a bucket takes, and how it makes wait beyond them."""
+    """How many attempts a bucket allows, and how long further attempts must wait."""
 
-    most: int  # 0 means no limit
+    most: int  # the attempts allowed without a wait; 0 means no limit
     forgiven: dt.timedelta  # after this time one attempt is forgotten
     first: dt.timedelta  # the first wait; each further attempt doubles it
     longest: dt.timedelta
@@ -53,61 +52,61 @@ class Limit:
         return max(0.0, attempts - since / self.forgiven)
 
     def wait(self, attempts: float) -> dt.timedelta:
-        """Return how long the next attempt must wait after so many."""
-        beyond = math.ceil(attempts - self.most - _ROUNDING)
-        if not self.most or beyond < 0:
+        """Return how long the next attempt must wait after this many attempts."""
+        excess = math.ceil(attempts - self.most - _ROUNDING)
+        if not self.most or excess < 0:
             return dt.timedelta(0)
-        doubled: int = 2 ** min(beyond, 20)
+        doubled: int = 2 ** min(excess, 20)
         return min(self.longest, self.first * doubled)
 
 
 @dataclass(frozen=True, slots=True)
 class Bucket:
-    """Where an attempt is counted."""
+    """A counter of attempts, with its limit."""
 
     key: str
     limit: Limit
     account_id: int | None = None
     address: str = ""
-    cleared: bool = False  # success empties it; else success only takes its own attempt back
+    cleared: bool = False  # whether a success empties the bucket, instead of refunding only that attempt
 
 
 def sign_in_buckets(
     login: str, address: str, *, account_id: int | None, known: bool, settings: Settings
 ) -> tuple[Bucket, ...]:
-    """Return where an attempt to sign in is counted; a name that nobody has is counted like any other."""
+    """Return the buckets for a sign-in attempt. An unknown name is counted like any other."""
     longest = settings.sign_in_window
     by_name = Limit(settings.sign_in_failures, forgiven=_HOUR, first=_MINUTE, longest=longest)
-    each = longest / max(1, settings.sign_in_failures_address)
-    by_address = Limit(settings.sign_in_failures_address, forgiven=each, first=each, longest=longest)
-    place = network_of(address)
+    interval = longest / max(1, settings.sign_in_failures_address)
+    by_address = Limit(settings.sign_in_failures_address, forgiven=interval, first=interval, longest=longest)
+    network = network_of(address)
     name = hashlib.sha256(login.encode()).hexdigest()[:40]
     buckets = (
-        Bucket(address_key(address), by_address, address=place),
-        _own("name", name, by_name, account_id, place if known else ""),
+        Bucket(address_key(address), by_address, address=network),
+        _own("name", name, by_name, account_id, network if known else ""),
     )
     return tuple(bucket for bucket in buckets if bucket.limit.most)
 
 
 def code_buckets(account_id: int, address: str, *, known: bool, settings: Settings) -> tuple[Bucket, ...]:
-    """Return where an attempt at the second step is counted."""
+    """Return the buckets for an attempt at a two-factor code."""
     limit = Limit(_CODES, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
     return (_own("code", str(account_id), limit, account_id, network_of(address) if known else ""),)
 
 
 def confirm_buckets(account_id: int, *, settings: Settings) -> tuple[Bucket, ...]:
-    """Return where an attempt of somebody signed in to prove who they are is counted."""
+    """Return the buckets for a signed-in user's attempt to confirm their identity."""
     limit = Limit(_CODES, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
     return (_own("confirm", str(account_id), limit, account_id, ""),)
 
 
 def asking_buckets(name: str, address: str, *, account_id: int | None, settings: Settings) -> tuple[Bucket, ...]:
-    """Return where it is counted that somebody asks for a new password; success takes nothing back."""
+    """Return the buckets for a password reset request. Successful requests are not refunded."""
     limit = Limit(_LETTERS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
     from_address = Limit(settings.sign_in_failures_address, forgiven=_MINUTE, first=_MINUTE, longest=_HOUR)
-    place = network_of(address)
+    network = network_of(address)
     buckets = (
-        Bucket(f"asking:{place}", from_address, address=place),
+        Bucket(f"asking:{network}", from_address, address=network),
         _own("asking", hashlib.sha256(name.encode()).hexdigest()[:40], limit, account_id, ""),
     )
     return tuple(bucket for bucket in buckets if bucket.limit.most)
@@ -119,7 +118,7 @@ def address_key(address: str) -> str:
 
 
 def network_of(address: str) -> str:
-    """Return what is counted as one address: of IPv6 the network that one subscriber gets."""
+    """Return what counts as one IP address. For IPv6, that is the network that one subscriber gets."""
     try:
         parsed = ipaddress.ip_address(address)
     except ValueError:
@@ -132,15 +131,15 @@ def network_of(address: str) -> str:
 
 
 def waiting(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
-    """Return how long an attempt must wait, None if it may be made; nothing is written."""
-    kept = (_FIND.row(session.connection(), {"bucket": bucket.key}) for bucket in buckets)
-    return _longest([row for row in kept if row is not None], now)
+    """Return how long an attempt must wait, or None if it is allowed. Nothing is written."""
+    rows = (_FIND.row(session.connection(), {"bucket": bucket.key}) for bucket in buckets)
+    return _longest([row for row in rows if row is not None], now)
 
 
 def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
-    """Count an attempt before it is made; returns how long it must wait instead, None when it may be made now.
+    """Count an attempt before it is made and return None, or return how long it must wait instead.
 
-    Attempts made at the same time are counted one after the other, whatever process they come to.
+    Concurrent attempts are counted one after the other, whichever process receives them.
     """
     connection = session.connection()
     rows = {bucket: _take(connection, bucket, now) for bucket in _in_order(buckets)}
@@ -150,13 +149,13 @@ def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.
     for bucket, row in rows.items():
         moment = max(now, row["at"])
         _write(connection, bucket, bucket.limit.left_of(row["attempts"], moment - row["at"]) + 1, moment)
-    if not all(row["attempts"] for row in rows.values()):  # some are new, and for those others may go
+    if not all(row["attempts"] for row in rows.values()):  # Purge old buckets whenever a new one is added.
         _SWEEP.run(connection, {"before": now - KEPT})
     return None
 
 
 def refund(session: Session, buckets: Sequence[Bucket]) -> None:
-    """Take an attempt back that succeeded: it was no guess."""
+    """Stop counting an attempt that succeeded, because it was not a guess."""
     connection = session.connection()
     for bucket in _in_order(buckets):
         if bucket.cleared:
@@ -166,7 +165,7 @@ def refund(session: Session, buckets: Sequence[Bucket]) -> None:
 
 
 def waiting_now(session: Session, now: dt.datetime, *, account_id: int | None = None) -> Sequence[tuple[Throttle, str]]:
-    """Return what must wait now with the account's name (empty where there is none), the longest wait first."""
+    """Return the blocked buckets, longest wait first, each with its account's sign-in name or an empty string."""
     query = (
         select(Throttle, Account.login)
         .outerjoin(Account, Account.id == Throttle.account_id)
@@ -180,29 +179,29 @@ def waiting_now(session: Session, now: dt.datetime, *, account_id: int | None = 
 
 
 def clear(session: Session, *, account_id: int | None = None, key: str | None = None) -> int:
-    """Let everything of an account, or one bucket, try again at once; returns how many buckets were emptied."""
-    which = Throttle.key == key if account_id is None else Throttle.account_id == account_id
-    return len(session.execute(delete(Throttle).where(which).returning(Throttle.key)).all())
+    """Empty all buckets of an account, or one bucket, and return how many were emptied."""
+    condition = Throttle.key == key if account_id is None else Throttle.account_id == account_id
+    return len(session.execute(delete(Throttle).where(condition).returning(Throttle.key)).all())
 
 
 def minutes_of(wait: dt.timedelta) -> int:
-    """Return a wait as it is told: whole minutes, one at least."""
+    """Return a wait for display, rounded up to whole minutes and at least one."""
     return max(1, math.ceil(wait / _MINUTE))
 
 
-def _own(kind: str, subject: str, limit: Limit, account_id: int | None, place: str) -> Bucket:
-    """Return the bucket of one account or name; attempts from a place that it is known at are counted apart."""
-    key = f"{kind}:{subject}@{place}" if place else f"{kind}:{subject}"
-    return Bucket(key, limit, account_id, place, cleared=True)
+def _own(kind: str, subject: str, limit: Limit, account_id: int | None, network: str) -> Bucket:
+    """Return the bucket of one account or name. A network that is known for the account has a separate bucket."""
+    key = f"{kind}:{subject}@{network}" if network else f"{kind}:{subject}"
+    return Bucket(key, limit, account_id, network, cleared=True)
 
 
 def _in_order(buckets: Sequence[Bucket]) -> list[Bucket]:
-    """Return buckets in the order in which everybody locks them, so that two attempts never wait for each other."""
+    """Return buckets in a fixed locking order, so that two attempts cannot deadlock."""
     return sorted(buckets, key=lambda bucket: bucket.key)
 
 
 def _take(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[str, Any]:
-    """Return the row of a bucket, locked; it is made where there is none."""
+    """Lock and return the row of a bucket, creating it if necessary."""
     fresh = {
         "key": bucket.key,
         "account_id": bucket.account_id,
@@ -217,29 +216,32 @@ def _take(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[s
 
 
 def _write(connection: Connection, bucket: Bucket, attempts: float, at: dt.datetime) -> None:
-    """Write how many attempts count, and that the next one is free when the wait that they ask for is over."""
+    """Store a bucket's number of attempts, and the time at which the next attempt is allowed."""
     free = at + bucket.limit.wait(attempts)
     _WRITE.run(connection, {"bucket": bucket.key, "count": attempts, "last": at, "free": free})
 
 
 def _longest(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.timedelta | None:
-    """Return the longest wait that buckets ask for, None where they ask for none.
+    """Return the longest wait that these buckets require, or None.
 
-    The last attempt may have been counted by a clock that is ahead, or by a transaction that began later and was
-    quicker. Nobody comes before it: what made no wait then makes none now.
+    The last attempt can be later than `now`, if a clock is ahead or a later transaction finished first. The wait is
+    then measured from that attempt, so that the time difference does not itself cause a wait.
     """
     waits = [row["free_at"] - max(now, row["at"]) for row in rows]
     return max((wait for wait in waits if wait > _AT_ONCE), default=None)
 
 
 def _taking(insert: Callable[..., Any]) -> Prepared:
-    made = insert(Throttle)
-    taken = made.on_conflict_do_update(index_elements=["key"], set_={"key": made.excluded.key})  # which locks it
-    return Prepared(taken.returning(_ATTEMPTS, Throttle.at, Throttle.free_at))
+    statement = insert(Throttle)
+    upsert = statement.on_conflict_do_update(
+        index_elements=["key"], set_={"key": statement.excluded.key}
+    )  # which locks it
+    return Prepared(upsert.returning(_ATTEMPTS, Throttle.at, Throttle.free_at))
 
 
-# Asked with every attempt, so they are made once.
-_ATTEMPTS: Final = type_coerce(Throttle.attempts, NullType()).label("attempts")  # a number of the driver as it is
+# Every attempt runs these statements, so they are prepared once.
+# the driver's number, unconverted
+_ATTEMPTS: Final = type_coerce(Throttle.attempts, NullType()).label("attempts")
 _THIS: Final = Throttle.key == bindparam("bucket")
 _FIND: Final = Prepared(select(Throttle.at, Throttle.free_at).where(_THIS))
 _LOCK: Final = Prepared(select(_ATTEMPTS, Throttle.at).where(_THIS).with_for_update())

@@ -1,4 +1,7 @@
-"""One-time links: whoever has one sets the password of an account, once and until it ends; only a hash is kept."""
+"""One-time links, which let their holder set an account's password once before they expire.
+
+Only a hash of each link's token is stored.
+"""
 
 from __future__ import annotations
 
@@ -19,20 +22,21 @@ A_WEEK: Final = dt.timedelta(days=7)
 
 
 class Purpose(StrEnum):
-    """What a link is for."""
+    """The purpose of a link."""
 
     INVITATION = "invitation"
     NEW_PASSWORD = "new_password"  # noqa: S105 (a purpose)
 
 
 class Standing(StrEnum):
-    """Whether a link still opens something, and if not, why."""
+    """Whether a link is still valid, and if not, why."""
 
     OPEN = "open"
     USED = "used"
-    REPLACED = "replaced"  # by a newer one, or by a password that was set otherwise
+    REPLACED = "replaced"  # by a newer link, or by a password that was set in another way
+    # expired
     OVER = "over"
-    UNKNOWN = "unknown"  # also of an account that is closed
+    UNKNOWN = "unknown"  # also used if the account is closed
 
 
 def new_link(
@@ -44,15 +48,15 @@ def new_link(
     ends_at: dt.datetime | None = None,
     made_by: int | None = None,
 ) -> str:
-    """Make a link and return its token, which stands nowhere else; earlier links of the purpose open nothing any more.
+    """Create a link and return its token, which is not stored. Earlier links with the same purpose are revoked.
 
     Args:
-        session: Where.
-        account_id: Whose password it sets.
-        purpose: What for.
-        now: When.
-        ends_at: Until when it opens something; a week, unless given.
-        made_by: The account of who made it; none for the command and for people who asked for themselves.
+        session: The database session.
+        account_id: The account whose password the link sets.
+        purpose: What the link is for.
+        now: The current time.
+        ends_at: When the link expires. The default is in a week.
+        made_by: The account of the link's creator. None for the command line and for self-service requests.
     """
     ends = {account_id: ends_at or now + A_WEEK}
     tokens = new_links(session, [account_id], purpose=purpose, now=now, ends=ends, made_by=made_by)
@@ -68,7 +72,7 @@ def new_links(
     ends: Mapping[int, dt.datetime],
     made_by: int | None = None,
 ) -> dict[int, str]:
-    """Make a link for each of these accounts, as `new_link` does for one; returns their tokens by account."""
+    """Create a link for each of these accounts, like `new_link`, and return the tokens by account."""
     tokens = {account: grouped(new_code(), "-") for account in accounts}
     end_links(session, accounts, purpose, now=now)
     session.add_all(
@@ -87,29 +91,32 @@ def new_links(
 
 
 def address_of(token: str, site_url: str) -> str:
-    """Return the address to hand over.
+    """Return the URL to give to the user.
 
-    The token stands behind a #: browsers keep that part to themselves, so no log and no `Referer` has it.
+    The token is in the fragment. Browsers do not send that part, so it appears in no log or `Referer` header.
     """
     return f"{site_url.rstrip('/')}/begin#{token}"
 
 
 def address_to_type(site_url: str) -> str:
-    """Return where a code is typed in, as short as browsers take it: with a port they would ask by http://."""
-    address = address_of("", site_url).rstrip("#")
-    return address if urlsplit(address).port else address.removeprefix("https://")
+    """Return the shortest URL of the page for typing a code.
+
+    A URL with a port keeps its scheme, because browsers would otherwise use http://.
+    """
+    url = address_of("", site_url).rstrip("#")
+    return url if urlsplit(url).port else url.removeprefix("https://")
 
 
 def find_link(session: Session, token: str, *, now: dt.datetime) -> tuple[OneTimeLink | None, Standing]:
-    """Return the link of a token, and whether it opens something; nothing is used up."""
+    """Return the link for a token and its status, without using it up."""
     query = select(OneTimeLink).join(Account, Account.id == OneTimeLink.account_id)
-    found = session.scalars(query.where(OneTimeLink.token_hash == _hash(token), are_open(now))).one_or_none()
-    return found, _standing(found, now)
+    link = session.scalars(query.where(OneTimeLink.token_hash == _hash(token), are_open(now))).one_or_none()
+    return link, _standing(link, now)
 
 
 def use_link(session: Session, link_id: int, *, now: dt.datetime) -> bool:
-    """Use a link up, and tell whether it still opened something: of two who use it at once one gets in."""
-    used = (
+    """Use up a link, and return whether it was still valid. Only one of two concurrent uses succeeds."""
+    statement = (
         update(OneTimeLink)
         .where(
             OneTimeLink.id == link_id,
@@ -121,19 +128,19 @@ def use_link(session: Session, link_id: int, *, now: dt.datetime) -> bool:
         .values(used_at=now)
         .returning(OneTimeLink.id)
     )
-    return session.execute(used).first() is not None
+    return session.execute(statement).first() is not None
 
 
 def end_links(session: Session, accounts: Collection[int], purpose: Purpose | None = None, *, now: dt.datetime) -> None:
-    """End the open links of accounts, of one purpose or all of them."""
-    ended = update(OneTimeLink).where(
+    """Revoke the open links of these accounts, optionally only the links with one purpose."""
+    statement = update(OneTimeLink).where(
         OneTimeLink.account_id.in_(accounts),
         OneTimeLink.used_at.is_(None),
         OneTimeLink.replaced_at.is_(None),
     )
     if purpose is not None:
-        ended = ended.where(OneTimeLink.purpose == purpose)
-    session.execute(ended.values(replaced_at=now))
+        statement = statement.where(OneTimeLink.purpose == purpose)
+    session.execute(statement.values(replaced_at=now))
 
 
 def _standing(link: OneTimeLink | None, now: dt.datetime) -> Standing:

@@ -1,4 +1,4 @@
-"""Password hashes: argon2id, tuned to cost an attacker memory and an official a twentieth of a second."""
+"""Hashes passwords with Argon2id, tuned to need much memory but only about a twentieth of a second."""
 
 from __future__ import annotations
 
@@ -14,20 +14,20 @@ MAX_LENGTH: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class Hasher:
-    """Argon2id of certain costs, by libsodium."""
+    """Argon2id with fixed cost parameters, implemented by libsodium."""
 
     passes: int
     kibibytes: int
 
     def hash(self, secret: str) -> str:
-        """Return a new hash, with its costs and its salt in front."""
+        """Return a new hash, prefixed with its cost parameters and salt."""
         return argon2id.str(secret.encode(), self.passes, self.kibibytes * 1024).decode()
 
     def verify(self, stored: str, secret: str) -> bool:
-        """Tell whether a hash, of whatever costs, is that of a secret."""
+        """Return whether a hash matches a secret, whatever the hash's cost parameters are."""
         try:
             return argon2id.verify(stored.encode(), secret.encode())
-        except CryptoError:  # another one's, or no hash
+        except CryptoError:  # The secret is wrong, or the hash is malformed.
             return False
 
     def decoy(self) -> str:
@@ -35,7 +35,7 @@ class Hasher:
         return f"{self._prefix}{'A' * 22}${'A' * 43}"  # a salt of 16 and a digest of 32 zero bytes, in Base64
 
     def made(self, stored: str) -> bool:
-        """Tell whether a hash has these costs."""
+        """Return whether a hash was made with this hasher's cost parameters."""
         return stored.startswith(self._prefix)
 
     @property
@@ -44,7 +44,7 @@ class Hasher:
 
 
 _HASHER = Hasher(passes=2, kibibytes=32 * 1024)
-# Verified when there is no such account, so that the answer takes as long as for one that exists.
+# Verified if there is no such account, so that the response takes as long as for an existing one.
 _NOBODY = _HASHER.decoy()
 
 
@@ -67,10 +67,10 @@ def hash_code(code: str) -> str:
 
 
 def is_password(stored: str | None, password: str) -> bool:
-    """Tell whether this is the password or code; takes the same time when there is none."""
+    """Return whether a password or code matches a stored hash. It takes equally long if there is no hash."""
     return _HASHER.verify(stored or _NOBODY, password) and bool(stored)
 
 
 def is_outdated(stored: str) -> bool:
-    """Tell whether a hash was made with other costs than today's: it would take another time, and so tell it exists."""
+    """Return whether a hash has outdated cost parameters. Its timing would reveal that the account exists."""
     return not _HASHER.made(stored)

@@ -1,4 +1,4 @@
-"""What somebody might act in, as one short stamp: a session ends when it changes, and the role may ask for more."""
+"""Hashes a person's capacities so that sessions end when they change, and decides who needs a second factor."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ EVERYBODY: Final = "*"
 
 
 def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
-    """Return a hash of all capacities and of whether they ask for a second factor.
+    """Return a hash of all capacities and of whether they require a second factor.
 
-    The session keeps the one of its beginning. An appointment or acting order that begins, ends or is withdrawn makes
-    another one, whatever wrote it and in whatever process; so does a changed setting.
+    A session stores this stamp when it begins. The stamp changes when an appointment or acting order begins, ends or is
+    withdrawn, whichever process recorded that. It also changes with the two-factor setting.
     """
     facts = sorted(capacity.id for capacity in capacities)
     facts.append("second factor" if needs_second_factor(capacities, settings) else "")
@@ -25,13 +25,13 @@ def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
 
 
 def usual_of(capacities: Sequence[Capacity]) -> Capacity | None:
-    """Return the position of somebody who has chosen none: administrators act as such, all others in their first."""
-    return next((held for held in capacities if administers(held.groups)), next(iter(capacities), None))
+    """Return the capacity of a user who has chosen none: administrator if they are one, or else their first."""
+    return next((capacity for capacity in capacities if administers(capacity.groups)), next(iter(capacities), None))
 
 
 def needs_second_factor(capacities: Sequence[Capacity], settings: Settings) -> bool:
-    """Tell whether one of these capacities is of a role or group that must have a second factor."""
-    named = settings.second_factor_roles
-    if EVERYBODY in named:
+    """Return whether one of these capacities has a role or group that requires a second factor."""
+    required_for = settings.second_factor_roles
+    if EVERYBODY in required_for:
         return True
-    return any(capacity.role in named or not named.isdisjoint(capacity.groups) for capacity in capacities)
+    return any(capacity.role in required_for or not required_for.isdisjoint(capacity.groups) for capacity in capacities)

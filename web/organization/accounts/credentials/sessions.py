@@ -1,7 +1,7 @@
-"""Sessions: open, find, renew, use, list and end; the cookie holds a token, everything else stands in the database.
+"""Opens, finds, renews, lists and ends sessions. The cookie holds a token, and the database holds the rest.
 
-While a request is read, the database is written in one place only, `record_use`: when the session was last used, at
-most once a minute.
+The only routine write while a request is read is `record_use`, which stores the session's last use at most once a
+minute.
 """
 
 from __future__ import annotations
@@ -28,18 +28,18 @@ Moment: TypeAlias = dt.datetime | BindParameter[dt.datetime]
 
 
 class Stage(StrEnum):
-    """What is still missing until a session opens the pages."""
+    """How far a session's sign-in has progressed."""
 
-    CODE = "code"  # the password was right, the second factor is owed
+    CODE = "code"  # the password was correct, and the second factor is still needed
     ENROL = "enrol"  # the person must set up a second factor first
     FULL = "full"
 
 
 class EndReason(StrEnum):
-    """Why a session ended before its time."""
+    """Why a session ended."""
 
     SIGNED_OUT = "signed_out"
-    REPLACED = "replaced"  # somebody signed in anew in the same browser
+    REPLACED = "replaced"  # somebody signed in again in the same browser
     BY_OWNER = "by_owner"
     BY_ADMINISTRATOR = "by_administrator"
     PASSWORD_CHANGED = "password_changed"  # noqa: S105 (a reason)
@@ -53,7 +53,7 @@ class EndReason(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class OpenSession:
-    """A session that goes on, with what every request needs of its account."""
+    """An active session, with the details of its account that every request needs."""
 
     id: int
     account_id: int
@@ -80,9 +80,9 @@ def open_session(
     now: dt.datetime,
     settings: Settings,
 ) -> tuple[int, str]:
-    """Open a session; returns its id and its token, which only the browser keeps."""
+    """Open a session, and return its id and its token. Only the browser keeps the token."""
     token = secrets.token_urlsafe(32)
-    opened = WebSession(
+    web_session = WebSession(
         token_hash=hash_token(token),
         account_id=account_id,
         stage=stage,
@@ -95,34 +95,34 @@ def open_session(
         address=address[:64],
         browser=browser[:100],
     )
-    session.add(opened)
+    session.add(web_session)
     session.flush()
-    return opened.id, token
+    return web_session.id, token
 
 
 def find_session(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
-    """Return the session of a token, None when it has ended in any way or waits for its second factor."""
-    found = _find(session, token, now=now, settings=settings)
-    return found if found is not None and found.stage is not Stage.CODE else None
+    """Return the session of a token, or None if it has ended or still needs its second factor."""
+    web_session = _find(session, token, now=now, settings=settings)
+    return web_session if web_session is not None and web_session.stage is not Stage.CODE else None
 
 
 def find_second_step(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
-    """Return the session of a token that waits for its second factor, None when there is none."""
-    found = _find(session, token, now=now, settings=settings)
-    return found if found is not None and found.stage is Stage.CODE else None
+    """Return the session of a token if it is waiting for its second factor, or else None."""
+    web_session = _find(session, token, now=now, settings=settings)
+    return web_session if web_session is not None and web_session.stage is Stage.CODE else None
 
 
 def why_ended(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> EndReason | None:
-    """Return why the session of a token is over, None if it goes on or there never was one."""
-    found = session.scalars(select(WebSession).where(WebSession.token_hash == hash_token(token))).one_or_none()
-    if found is None:
+    """Return why the session of a token ended, or None if it is active or never existed."""
+    web_session = session.scalars(select(WebSession).where(WebSession.token_hash == hash_token(token))).one_or_none()
+    if web_session is None:
         return None
-    is_open = session.get_one(Account, found.account_id).is_open(now)
-    return reason_of(found, now, settings) if is_open else EndReason.DISABLED
+    is_open = session.get_one(Account, web_session.account_id).is_open(now)
+    return reason_of(web_session, now, settings) if is_open else EndReason.DISABLED
 
 
 def reason_of(row: WebSession, now: dt.datetime, settings: Settings) -> EndReason | None:
-    """Return why a session is over, None if it goes on."""
+    """Return why a session ended, or None if it is active."""
     if row.ended_at is not None:
         return EndReason(row.end_reason or EndReason.BY_OWNER)
     if row.expires_at <= now:
@@ -131,7 +131,7 @@ def reason_of(row: WebSession, now: dt.datetime, settings: Settings) -> EndReaso
 
 
 def record_use(session: Session, session_id: int, *, now: dt.datetime) -> None:
-    """Write that a session is in use, unless another request did so within the minute."""
+    """Record that a session is in use, unless another request did so within the last minute."""
     session.execute(
         update(WebSession)
         .where(
@@ -144,7 +144,7 @@ def record_use(session: Session, session_id: int, *, now: dt.datetime) -> None:
 
 
 def renew(session: Session, session_id: int, *, now: dt.datetime, confirmed: bool = False) -> str:
-    """Give a session a new token, as it is due when its rights grow; the old one opens nothing any more."""
+    """Give a session a new token and invalidate the old one. This is required whenever its rights grow."""
     token = secrets.token_urlsafe(32)
     values: dict[str, object] = {"token_hash": hash_token(token), "last_seen_at": now}
     if confirmed:
@@ -154,7 +154,7 @@ def renew(session: Session, session_id: int, *, now: dt.datetime, confirmed: boo
 
 
 def promote(session: Session, session_id: int, stage: Stage, *, now: dt.datetime, settings: Settings) -> str:
-    """Let a session go on to its next stage, under a new token."""
+    """Advance a session to its next stage, and return its new token."""
     row = session.get_one(WebSession, session_id)
     if row.stage == Stage.CODE:
         row.expires_at = now + settings.session_absolute
@@ -164,7 +164,7 @@ def promote(session: Session, session_id: int, stage: Stage, *, now: dt.datetime
 
 
 def keep_authority(session: Session, session_id: int, authority: str) -> None:
-    """Let a session go on with what its person may act in from now on."""
+    """Store a new permissions stamp, so that a session stays valid with its user's new capacities."""
     session.execute(update(WebSession).where(WebSession.id == session_id).values(authority=authority))
 
 
@@ -174,20 +174,20 @@ def choose_capacity(session: Session, session_id: int, capacity: str) -> None:
 
 
 def last_capacity(session: Session, account_id: int) -> str:
-    """Return the position in which the person acted last, in whatever browser; empty where they never did."""
+    """Return the capacity that the person last used in any browser, or an empty string."""
     query = select(WebSession.capacity).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE)
     return session.scalars(query.order_by(WebSession.last_seen_at.desc(), WebSession.id.desc()).limit(1)).first() or ""
 
 
 def is_known_address(session: Session, login: str, address: str) -> bool:
-    """Tell whether somebody has signed in to this account from this address before, all the way."""
+    """Return whether a sign-in to this account has been completed from this IP address before."""
     return _SEEN_FROM.scalar(session.connection(), {"name": login, "place": address}) is not None
 
 
 def sessions_of(session: Session, account_id: int, *, now: dt.datetime, settings: Settings) -> Sequence[WebSession]:
     """Return the open sessions of an account, the latest first."""
-    going_on = _goes_on(now, settings)
-    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, going_on)
+    is_active = _goes_on(now, settings)
+    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, is_active)
     return session.scalars(query.order_by(WebSession.last_seen_at.desc(), WebSession.id.desc())).all()
 
 
@@ -195,39 +195,39 @@ def ended_sessions_of(
     session: Session, account_id: int, *, now: dt.datetime, settings: Settings, limit: int
 ) -> Sequence[WebSession]:
     """Return the latest sessions of an account that are over."""
-    over = ~_goes_on(now, settings)
-    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, over)
+    has_ended = ~_goes_on(now, settings)
+    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, has_ended)
     return session.scalars(query.order_by(WebSession.created_at.desc()).limit(limit)).all()
 
 
 def end_session(session: Session, session_id: int, account_id: int, reason: EndReason, *, now: dt.datetime) -> bool:
-    """End one session of an account and tell whether it went on; that of another account is left alone."""
+    """End one session of an account, and return whether it was active. Another account's session is not touched."""
     return _end(session, and_(WebSession.id == session_id, WebSession.account_id == account_id), reason, now) > 0
 
 
 def end_by_token(session: Session, token: str, reason: EndReason, *, now: dt.datetime) -> None:
-    """End the session of a token, if it goes on."""
+    """End the session of a token, if it is active."""
     _end(session, WebSession.token_hash == hash_token(token), reason, now)
 
 
 def end_all_sessions(
     session: Session, account_id: int, reason: EndReason, *, now: dt.datetime, keeping: int | None = None
 ) -> int:
-    """End every session of an account, except the one to keep; returns how many ended."""
-    which = WebSession.account_id == account_id
-    return _end(session, which if keeping is None else and_(which, WebSession.id != keeping), reason, now)
+    """End all sessions of an account except `keeping`, and return how many ended."""
+    condition = WebSession.account_id == account_id
+    return _end(session, condition if keeping is None else and_(condition, WebSession.id != keeping), reason, now)
 
 
 def hash_token(token: str) -> str:
-    """Return what the table keeps of a token."""
+    """Return the hash under which a token is stored."""
     return hashlib.sha256(token.encode(errors="surrogatepass")).hexdigest()
 
 
 def _find(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
     session.flush()
-    asked = {"token": hash_token(token), "now": now, "alive": now - settings.session_idle}
-    found = _OPEN.row(session.connection(), asked)
-    return None if found is None else OpenSession(**{**found, "stage": Stage(found["stage"])})
+    parameters = {"token": hash_token(token), "now": now, "alive": now - settings.session_idle}
+    row = _OPEN.row(session.connection(), parameters)
+    return None if row is None else OpenSession(**{**row, "stage": Stage(row["stage"])})
 
 
 def _goes_on(now: dt.datetime, settings: Settings) -> ColumnElement[bool]:
@@ -238,18 +238,18 @@ def _alive(now: Moment, used_since: Moment) -> ColumnElement[bool]:
     return and_(WebSession.ended_at.is_(None), WebSession.expires_at > now, WebSession.last_seen_at > used_since)
 
 
-def _end(session: Session, which: ColumnElement[bool], reason: EndReason, now: dt.datetime) -> int:
-    ended = (
+def _end(session: Session, condition: ColumnElement[bool], reason: EndReason, now: dt.datetime) -> int:
+    statement = (
         update(WebSession)
-        .where(which, WebSession.ended_at.is_(None), WebSession.expires_at > now)
+        .where(condition, WebSession.ended_at.is_(None), WebSession.expires_at > now)
         .values(ended_at=now, end_reason=reason)
         .returning(WebSession.id)
     )
-    return len(session.execute(ended).all())
+    return len(session.execute(statement).all())
 
 
 _NOW: Final = bindparam("now", type_=UtcDateTime())
-# Asked with every request, so it is made once; the columns are the fields of an OpenSession.
+# Every request runs this statement, so it is prepared once. The columns are the fields of `OpenSession`.
 _OPEN: Final = Prepared(
     select(
         WebSession.id,

@@ -28,7 +28,7 @@ _CITIZEN_DIGITS: Final = 13
 
 
 def is_sensitive(issuer: str, subject: str) -> bool:
-    """Tell whether a subject is from ThaID, or has the shape of a citizen number that another provider passes on."""
+    """Return whether a subject is from ThaID, or looks like a citizen number that another provider passes on."""
     is_thaid = (urlsplit(issuer).hostname or "").endswith(_THAID)
     return is_thaid or subject.startswith(_PREFIX) or bool(_numbers_in(subject))
 
@@ -36,7 +36,7 @@ def is_sensitive(issuer: str, subject: str) -> bool:
 def display_name(issuer: str, subject: str, *names: str) -> str:
     """Return the first name of a provider's account that does not reveal a sensitive subject or a citizen number."""
     hidden = [subject, *_numbers_in(subject)] if is_sensitive(issuer, subject) else []
-    safe = (name for name in names if name and not _numbers_in(name) and not any(one in name for one in hidden))
+    safe = (name for name in names if name and not _numbers_in(name) and not any(secret in name for secret in hidden))
     return next(safe, "")[:200]
 
 
@@ -65,7 +65,7 @@ def protect_links(session: Session, settings: Settings) -> None:
 def unprotected_links(session: Session) -> list[Identity]:
     """Return the links that still hold a citizen number in plain text."""
     links = session.scalars(select(Identity).where(~_IS_HASHED).order_by(Identity.id).execution_options(yield_per=500))
-    return [one for one in links if is_sensitive(one.issuer, one.subject) or _numbers_in(one.shown)]
+    return [link for link in links if is_sensitive(link.issuer, link.subject) or _numbers_in(link.shown)]
 
 
 def count_unusable_links(session: Session, settings: Settings) -> int:
@@ -75,12 +75,16 @@ def count_unusable_links(session: Session, settings: Settings) -> int:
 
 
 def _numbers_in(text: str) -> list[str]:
-    """Stored links depend on this rule, so it does not follow the detectors that mask free text."""
+    """Return the parts of a text that look like citizen numbers.
+
+    Stored links depend on this rule, so it does not follow the detectors that mask free text.
+    """
     parts = [*re.split(r"[\W_]", text), re.sub(r"[- ]", "", text)]
     return [part for part in parts if len(part) == _CITIZEN_DIGITS and part.isdecimal()]
 
 
 def _readable_keys(session: Session, settings: Settings) -> list[tuple[SubjectKey, str]]:
+    """Return the hash keys that one of the configured secrets can decrypt, newest first."""
     keys = []
     for row in session.scalars(select(SubjectKey).order_by(SubjectKey.id.desc())):
         for secret in filter(None, (settings.factor_key, settings.secret_key, settings.previous_key)):

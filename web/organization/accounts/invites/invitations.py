@@ -1,4 +1,4 @@
-"""Lets people in: an account and a one-time link for each, hundreds at once, and until when a link can be used."""
+"""Creates accounts and one-time links for up to hundreds of people at once, and decides when links expire."""
 
 from __future__ import annotations
 
@@ -28,13 +28,14 @@ _LAST_MINUTE: Final = dt.time(23, 59)
 
 @dataclass(frozen=True, slots=True)
 class Admission:
-    """What lets one person in."""
+    """A newly issued one-time link, with the details needed to email or print it."""
 
     account_id: int
     person_id: str
-    name: str  # of the person
-    login: str  # as the person is told it
-    lasting_login: str  # the name that works whatever becomes of the address: for paper, which nobody corrects
+    name: str  # the person's name
+    login: str  # the sign-in name to show to the person
+    # the sign-in name that survives a change of email address; used on paper, which cannot be updated
+    lasting_login: str
     email: str
     may_use_password: bool
     has_password: bool
@@ -45,17 +46,17 @@ class Admission:
 def invite(
     session: Session, invitees: Sequence[Invitee], *, now: dt.datetime, settings: Settings, made_by: int | None = None
 ) -> list[Admission]:
-    """Give each of these people an account, where there is none, and an invitation; returned in the same order."""
-    without = [invitee.person_id for invitee in invitees if invitee.account_id is None]
+    """Create an invitation, and an account if needed, for each of these people. The result has the same order."""
+    without_account = [invitee.person_id for invitee in invitees if invitee.account_id is None]
     session.add_all(
         Account(person_id=person, login=name, password_hash=None, created_at=now)
-        for person, name in zip(without, new_names(session, len(without)), strict=True)
+        for person, name in zip(without_account, new_names(session, len(without_account)), strict=True)
     )
     session.flush()
-    order = {invitee.person_id: place for place, invitee in enumerate(invitees)}
+    order = {invitee.person_id: index for index, invitee in enumerate(invitees)}
     accounts = session.scalars(select(Account).where(Account.person_id.in_(order))).all()
     admitted = admit(session, accounts, Purpose.INVITATION, now=now, settings=settings, made_by=made_by)
-    return sorted(admitted, key=lambda each: order[each.person_id])
+    return sorted(admitted, key=lambda admission: order[admission.person_id])
 
 
 def admit(
@@ -67,27 +68,29 @@ def admit(
     settings: Settings,
     made_by: int | None = None,
 ) -> list[Admission]:
-    """Make a link for each of these accounts; earlier ones open nothing any more, and their letters do not leave.
+    """Create a link for each of these accounts. Earlier links are revoked, and their unsent emails withdrawn.
 
-    The days of an invitation are counted from the first day of whoever holds no position yet.
+    For a person who holds no position yet, an invitation's validity is counted from their first day.
     """
     persons = [account.person_id for account in accounts]
     take_back_enclosed(session, persons, MessageKind(purpose))
-    begins = first_days(session, persons, now) if purpose is Purpose.INVITATION else {}
-    counted_from = {account.id: begins.get(account.person_id, now) for account in accounts}
-    last = {start: end_of_link(session, purpose, now=start, settings=settings) for start in set(counted_from.values())}
-    ends = {account: last[start] for account, start in counted_from.items()}
+    starts = first_days(session, persons, now) if purpose is Purpose.INVITATION else {}
+    counted_from = {account.id: starts.get(account.person_id, now) for account in accounts}
+    expiry_by_start = {
+        start: end_of_link(session, purpose, now=start, settings=settings) for start in set(counted_from.values())
+    }
+    ends = {account: expiry_by_start[start] for account, start in counted_from.items()}
     tokens = new_links(session, list(ends), purpose=purpose, now=now, ends=ends, made_by=made_by)
     logins = names_of(session, accounts, now=now)
-    register = {person.id: person for person in session.scalars(select(Person).where(Person.id.in_(persons)))}
+    people_by_id = {person.id: person for person in session.scalars(select(Person).where(Person.id.in_(persons)))}
     return [
         Admission(
             account_id=account.id,
             person_id=account.person_id,
-            name=register[account.person_id].name,
+            name=people_by_id[account.person_id].name,
             login=logins[account.id],
             lasting_login=spoken(account.login),
-            email=register[account.person_id].email or "",
+            email=people_by_id[account.person_id].email or "",
             may_use_password=may_use_password(account.login, settings),
             has_password=account.password_hash is not None,
             token=tokens[account.id],
@@ -98,7 +101,7 @@ def admit(
 
 
 def end_of_link(session: Session, purpose: Purpose, *, now: dt.datetime, settings: Settings) -> dt.datetime:
-    """Return until when a link that is made now can be used: to the end of a working day, never of one on a weekend."""
-    lasts = settings.invitation_lasts if purpose is Purpose.INVITATION else settings.password_link_lasts
+    """Return when a link that is created now expires. That is always at the end of a working day."""
+    lifetime = settings.invitation_lasts if purpose is Purpose.INVITATION else settings.password_link_lasts
     days_off = read_calendar(session, (NATION,)).days_off
-    return moment_of(days_off.next_working(day_of(now + lasts)), _LAST_MINUTE)
+    return moment_of(days_off.next_working(day_of(now + lifetime)), _LAST_MINUTE)

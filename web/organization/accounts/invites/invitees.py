@@ -1,4 +1,4 @@
-"""Who can be invited: people with a position and without a password, by office, and why somebody gets no letter."""
+"""Finds the people who have a position but no password, and why some of them cannot be invited by email."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ MOST_AT_ONCE: Final = 1_000
 
 
 class Hindrance(StrEnum):
-    """Why somebody gets no letter."""
+    """Why a person cannot be invited by email."""
 
     NO_ADDRESS = "no_address"
-    SHARED_ADDRESS = "shared_address"  # others have it, too: somebody else may open the letter
+    SHARED_ADDRESS = "shared_address"  # Other people have the same address and could open the email.
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ class Invitee:
     """When the first position begins, where none is held yet."""
 
     def gets_letter(self, *, shared: bool) -> bool:
-        """Tell whether mail reaches this person; to an address that others have too only where that is wanted."""
+        """Return whether this person can be emailed. A shared address counts only if `shared` is true."""
         return self.hindrance is None or (shared and self.hindrance is Hindrance.SHARED_ADDRESS)
 
 
@@ -56,29 +56,29 @@ def find_invitees(
     skipped: int = 0,
     limit: int = MOST_AT_ONCE,
 ) -> Sequence[Invitee]:
-    """Return who can be invited, by name.
+    """Return the people who can be invited, ordered by name.
 
     Args:
-        session: Where.
-        now: When they have a position, or know of one that is to come.
-        area: An office, a province with its offices, a cluster, a region, or everybody.
-        persons: These, whether they have a position or not.
-        invited: Those who have an account already and have not come yet, instead of those without one.
-        skipped: How many stand on the pages before.
-        limit: How many at most.
+        session: The database session.
+        now: The moment at which people must have a current or future position.
+        area: An office, a province with its offices, a cluster, a region, or the nation.
+        persons: If given, only these people, whether or not they have a position.
+        invited: Whether to return people with an unused account, instead of people without an account.
+        skipped: The number of people on the previous pages.
+        limit: The maximum number of people to return.
     """
-    found = wanted(session, now, area, persons, invited=invited)
-    rows = session.execute(found.order_by(Person.name_order, Person.id).offset(skipped).limit(limit)).all()
+    query = wanted(session, now, area, persons, invited=invited)
+    rows = session.execute(query.order_by(Person.name_order, Person.id).offset(skipped).limit(limit)).all()
     positions = positions_of(session, [row.id for row in rows], now)
-    coming = next_holdings(session, [row.id for row in rows if row.id not in positions], now)
+    upcoming = next_holdings(session, [row.id for row in rows if row.id not in positions], now)
     shared = _shared(session, {row.email for row in rows if row.email}, now)
     return [
         Invitee(
             person_id=row.id,
             name=row.name,
             email=row.email or "",
-            positions=(coming[row.id].position,) if row.id in coming else positions.get(row.id, ()),
-            begins=coming[row.id].valid_from if row.id in coming else None,
+            positions=(upcoming[row.id].position,) if row.id in upcoming else positions.get(row.id, ()),
+            begins=upcoming[row.id].valid_from if row.id in upcoming else None,
             account_id=row.account_id,
             hindrance=_hindrance(row.email, shared),
         )
@@ -88,51 +88,51 @@ def find_invitees(
 
 def count_invitees(session: Session, *, now: dt.datetime, area: str = geography.NATION, invited: bool = False) -> int:
     """Count who can be invited."""
-    found = wanted(session, now, area, None, invited=invited)
-    return session.scalar(select(func.count()).select_from(found.subquery())) or 0
+    query = wanted(session, now, area, None, invited=invited)
+    return session.scalar(select(func.count()).select_from(query.subquery())) or 0
 
 
 def wanted(
     session: Session, now: dt.datetime, area: str, persons: Collection[str] | None, *, invited: bool
 ) -> Select[str, str, str | None, int | None]:
-    """Return the question for id, name, address and account of those who can be invited; see `find_invitees`."""
-    found = (
+    """Return a query for the id, name, email and account of the people who can be invited. See `find_invitees`."""
+    query = (
         select(Person.id, Person.name, Person.email, Account.id.label("account_id"))
         .outerjoin(Account, Account.person_id == Person.id)
         .where(is_there(now))
     )
     if persons is not None:
-        found = found.where(Person.id.in_(set(persons)))
+        query = query.where(Person.id.in_(set(persons)))
     else:
-        holding = select(Holding.person_id).where(or_(covers(Holding, now), comes_later(now)))
+        holders = select(Holding.person_id).where(or_(covers(Holding, now), comes_later(now)))
         if area != geography.NATION:
             units = _units_in(session, area)
-            holding = holding.join(Position, Position.code == Holding.position).where(Position.unit.in_(units))
-        found = found.where(Person.id.in_(holding))
+            holders = holders.join(Position, Position.code == Holding.position).where(Position.unit.in_(units))
+        query = query.where(Person.id.in_(holders))
     if invited:
-        return found.where(Account.id.is_not(None), ~Account.has_begun, are_open(now))
-    return found.where(Account.id.is_(None))
+        return query.where(Account.id.is_not(None), ~Account.has_begun, are_open(now))
+    return query.where(Account.id.is_(None))
 
 
 def _units_in(session: Session, area: str) -> set[str]:
-    """Return the units of an area: of a province its offices too, of a cluster or region its provinces with theirs."""
-    inside = [code for code, unit in geography.provinces().items() if area in {code, unit.cluster, unit.region}]
-    return {area, *inside, *(unit.code for unit in units_below(session, inside))}
+    """Return an area with all the provinces and offices in it."""
+    provinces = [code for code, unit in geography.provinces().items() if area in {code, unit.cluster, unit.region}]
+    return {area, *provinces, *(unit.code for unit in units_below(session, provinces))}
 
 
 def positions_of(session: Session, persons: Collection[str], now: dt.datetime) -> dict[str, tuple[str, ...]]:
-    """Return which positions people hold, the longest held first; who holds none is missing."""
-    held: dict[str, tuple[str, ...]] = {}
-    found = select(Holding.person_id, Holding.position).where(Holding.person_id.in_(persons), covers(Holding, now))
-    for person, position in session.execute(found.order_by(Holding.valid_from, Holding.id)):
-        held[person] = (*held.get(person, ()), position)
-    return held
+    """Return each person's positions, longest held first. People without a position are omitted."""
+    positions: dict[str, tuple[str, ...]] = {}
+    query = select(Holding.person_id, Holding.position).where(Holding.person_id.in_(persons), covers(Holding, now))
+    for person, position in session.execute(query.order_by(Holding.valid_from, Holding.id)):
+        positions[person] = (*positions.get(person, ()), position)
+    return positions
 
 
 def _shared(session: Session, addresses: Collection[str], now: dt.datetime) -> set[str]:
-    """Return those of the addresses that several people have."""
-    having = select(Person.email).where(Person.email.in_(addresses), is_there(now)).group_by(Person.email)
-    return {email for email in session.scalars(having.having(func.count() > 1)) if email}
+    """Return the given email addresses that several people have."""
+    by_email = select(Person.email).where(Person.email.in_(addresses), is_there(now)).group_by(Person.email)
+    return {email for email in session.scalars(by_email.having(func.count() > 1)) if email}
 
 
 def _hindrance(email: str | None, shared: Collection[str]) -> Hindrance | None:

@@ -1,4 +1,4 @@
-"""Sends people the links to their accounts by mail, sealed on the way to the letter."""
+"""Emails people the links to their accounts. A link is stored encrypted until its email is sent."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from workflows.notifications.kinds import MessageKind
 
 
 def has_mail(settings: Settings) -> bool:
-    """Tell whether links can be sent: there is a mail server, and the installation knows its own address."""
+    """Return whether links can be emailed, which needs a mail server and the installation's URL."""
     return bool(settings.smtp_url and settings.site_url)
 
 
@@ -29,22 +29,24 @@ def post(
     settings: Settings,
     by: str = "",
 ) -> None:
-    """Let a letter leave to each of these people; the worker sends it. `by` is the person whom it names as sender."""
+    """Queue an email to each of these people, for the worker to send. `by` is the person named as the sender."""
     sealer = sealer_of(settings)
-    letters = [
+    emails = [
         Enclosed(
-            person_id=each.person_id,
+            person_id=admission.person_id,
             kind=MessageKind(purpose),
             facts={
-                "account": each.login,
-                "until": each.ends_at.isoformat(),
-                "to": each.email,
+                "account": admission.login,
+                "until": admission.ends_at.isoformat(),
+                "to": admission.email,
                 "by": by,
-                "may_use_password": each.may_use_password,
-                "has_password": each.has_password,
+                "may_use_password": admission.may_use_password,
+                "has_password": admission.has_password,
             },
-            enclosed=sealer.seal(address_of(each.token, settings.site_url), purpose=purpose_of(each.person_id)),
+            enclosed=sealer.seal(
+                address_of(admission.token, settings.site_url), purpose=purpose_of(admission.person_id)
+            ),
         )
-        for each in admitted
+        for admission in admitted
     ]
-    send_enclosed(session, letters, now=now)
+    send_enclosed(session, emails, now=now)

@@ -1,4 +1,4 @@
-"""How the owner of an account comes in: by the account of the office, by a password, or by either."""
+"""Describes how an account's owner can sign in: with a work account, a password, or either."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from web.core.config.providers import Provider
 
 @dataclass(frozen=True, slots=True)
 class WaysIn:
-    """What opens an account in this installation; its sentences are in the language of the reader."""
+    """The sign-in methods of an account, with instructions in the reader's language."""
 
     providers: Sequence[Provider]
     may_use_password: bool
@@ -22,16 +22,16 @@ class WaysIn:
 
     @property
     def office(self) -> str:
-        """Return the accounts of offices that open it, as one name."""
-        return str(format_list([each.name for each in self.providers], "or", locale=str(get_locale() or "th")))
+        """The names of the providers, joined with "or"."""
+        return str(format_list([provider.name for provider in self.providers], "or", locale=str(get_locale() or "th")))
 
     @property
     def button(self) -> str:
-        """Return what the button says that leads to the first sign-in."""
+        """The label of the button that leads to the first sign-in."""
         return str(_("Get started") if self.providers else _("Set your password"))
 
     def to_begin(self) -> str:
-        """Say what an invitation asks for."""
+        """Return the instruction for an invitation."""
         if not self.providers:
             return str(_("Set your password."))
         if not self.may_use_password:
@@ -39,7 +39,7 @@ class WaysIn:
         return str(_("Open the link, and sign in there with %(office)s, or set a password.", office=self.office))
 
     def to_get_a_password(self) -> str:
-        """Say what a link for a password does, and what stays as it is."""
+        """Return the instruction for a password link, including which sign-in methods keep working."""
         if self.has_password:
             return str(_("Use this link to set a new password. Your current password works until then."))
         if not self.providers:
@@ -47,8 +47,8 @@ class WaysIn:
         return str(_("Use this link to set a password. You can still sign in with %(office)s.", office=self.office))
 
     def later(self, login: str) -> list[tuple[str, str]]:
-        """Return with what one signs in from then on, each with its label."""
+        """Return pairs of a label and a sign-in method, which explain how to sign in afterwards."""
         if not self.providers:
             return [(_("Afterwards you sign in as"), login)]
-        named = [(_("Afterwards you sign in with"), self.office)]
-        return [*named, (_("or with a password, as"), login)] if self.may_use_password else named
+        provider_rows = [(_("Afterwards you sign in with"), self.office)]
+        return [*provider_rows, (_("or with a password, as"), login)] if self.may_use_password else provider_rows

@@ -60,7 +60,7 @@ _INVITATIONS: Final = Delivery.kind == str(MessageKind.INVITATION)
 PAGE: Final = 100
 LONGEST_CODE: Final = 64
 ANYWAY: Final = "here_only"
-"""The field by which somebody says that links may lead to this machine."""
+"""The form field with which the user accepts links that work only on this machine."""
 HINDRANCES: Final[dict[Hindrance, LazyString]] = {
     Hindrance.NO_ADDRESS: _l("no email address"),
     Hindrance.SHARED_ADDRESS: _l("shares the address with others"),
@@ -70,27 +70,27 @@ blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
 
 @dataclass(frozen=True, slots=True)
 class Slip:
-    """What stands on it."""
+    """The content of a printed sign-in slip."""
 
     language: str
     name: str
     positions: Sequence[str]
-    later: Sequence[tuple[str, str]]  # with what one signs in from then on
-    by_address: bool  # the e-mail address opens it as well
+    later: Sequence[tuple[str, str]]  # how to sign in afterwards
+    by_address: bool  # whether the email address also works as the sign-in name
     code: str
     picture: Markup
     ends_at: dt.datetime
 
 
 def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:
-    """Return the slip of a person, in the language that is spoken at the moment."""
-    ways = WaysIn(composition().settings.sign_in_providers, admission.may_use_password, admission.has_password)
+    """Return a person's slip in the current language."""
+    methods = WaysIn(composition().settings.sign_in_providers, admission.may_use_password, admission.has_password)
     return Slip(
         language=language(),
         name=admission.name,
         positions=positions,
-        later=ways.later(admission.lasting_login),
-        by_address=admission.login != admission.lasting_login and (admission.may_use_password or not ways.providers),
+        later=methods.later(admission.lasting_login),
+        by_address=admission.login != admission.lasting_login and (admission.may_use_password or not methods.providers),
         code=admission.token,
         picture=picture_of(address_of(admission.token, site_url)),
         ends_at=admission.ends_at,
@@ -101,46 +101,46 @@ def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Sl
 class Invited:
     """The latest invitation of one person."""
 
-    ends_at: dt.datetime | None  # None: there was none, or it is swept
-    letter: DeliveryState | None  # None: on paper
+    ends_at: dt.datetime | None  # None if there was no invitation, or it has been purged
+    letter: DeliveryState | None  # the state of the email; None for a printed slip
     trouble: str
 
 
 def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, Invited]:
-    """Return the latest invitations of people, who are given with their accounts."""
-    mine = (OneTimeLink.account_id.in_(persons.values()), OneTimeLink.purpose == Purpose.INVITATION)
-    newest = select(func.max(OneTimeLink.id)).where(*mine).group_by(OneTimeLink.account_id)
+    """Return the latest invitation of each person. `persons` maps the ids of people to their account ids."""
+    conditions = (OneTimeLink.account_id.in_(persons.values()), OneTimeLink.purpose == Purpose.INVITATION)
+    newest = select(func.max(OneTimeLink.id)).where(*conditions).group_by(OneTimeLink.account_id)
     links = {link.account_id: link for link in session.scalars(select(OneTimeLink).where(OneTimeLink.id.in_(newest)))}
-    letters = select(Delivery).where(Delivery.id.in_(_newest_letters(list(persons))))
-    sent = {letter.person_id: letter for letter in session.scalars(letters)}
-    found = {}
+    deliveries = select(Delivery).where(Delivery.id.in_(_newest_letters(list(persons))))
+    email_by_person = {email.person_id: email for email in session.scalars(deliveries)}
+    statuses = {}
     for person, account in persons.items():
-        link, letter = links.get(account), sent.get(person)
-        is_its = link is not None and letter is not None and letter.created_at >= link.created_at
-        found[person] = Invited(
+        link, email = links.get(account), email_by_person.get(person)
+        is_for_link = link is not None and email is not None and email.created_at >= link.created_at
+        statuses[person] = Invited(
             ends_at=link.ends_at if link is not None else None,
-            letter=DeliveryState(letter.state) if letter is not None and is_its else None,
-            trouble=letter.trouble if letter is not None and is_its else "",
+            letter=DeliveryState(email.state) if email is not None and is_for_link else None,
+            trouble=email.trouble if email is not None and is_for_link else "",
         )
-    return found
+    return statuses
 
 
 def count_letters(session: Session, area: str, now: dt.datetime) -> dict[DeliveryState, int]:
-    """Count the letters to those of an area who are invited and have not come yet, by what became of them."""
+    """Count by delivery state the emails to an area's invited people who have not used their account yet."""
     persons = wanted(session, now, area, None, invited=True).subquery()
     newest = _newest_letters(select(persons.c.id))
-    found = select(Delivery.state, func.count()).where(Delivery.id.in_(newest)).group_by(Delivery.state)
-    return {DeliveryState(state): count for state, count in session.execute(found)}
+    query = select(Delivery.state, func.count()).where(Delivery.id.in_(newest)).group_by(Delivery.state)
+    return {DeliveryState(state): count for state, count in session.execute(query)}
 
 
 def _newest_letters(persons: Collection[str] | Select[str]) -> Select[int]:
-    mine = select(func.max(Delivery.id)).where(_INVITATIONS, Delivery.person_id.in_(persons))
-    return mine.group_by(Delivery.person_id)
+    query = select(func.max(Delivery.id)).where(_INVITATIONS, Delivery.person_id.in_(persons))
+    return query.group_by(Delivery.person_id)
 
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """Which people a page lists: of an office or area, who have no account, or one and have not come yet; or one."""
+    """Selects the people to list: one person, or an area's people with no account or (`invited`) an unused one."""
 
     area: str
     invited: bool
@@ -149,7 +149,7 @@ class Asked:
 
     @property
     def kept(self) -> dict[str, Any]:
-        """What addresses and forms carry along."""
+        """The query arguments that links and forms pass on."""
         return {"area": self.area, "show": "invited" if self.invited else None}
 
 
@@ -166,68 +166,77 @@ def show() -> str:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def send() -> str | Response:
-    """Invite the ticked people or everybody in the list: by mail, else by slips that are shown for printing."""
+    """Invite the ticked people or everybody in the list, either by email or with slips that are shown for printing."""
     if question := ask_about_address():
         return question
-    asked, form = _asked(), request.form
+    criteria, form = _asked(), request.form
     everybody, by_mail = form.get("who") == "all", form.get("way") == "mail"
     ticked = None if everybody else set(form.getlist("person")[:MOST_AT_ONCE])
     settings = composition().settings
 
-    def act(uow: UnitOfWork) -> tuple[list[Admission], int]:
-        found = find_invitees(uow.session, now=uow.now, area=asked.area, persons=ticked, invited=asked.invited)
-        reached = [each for each in found if not by_mail or each.gets_letter(shared=bool(form.get("shared")))]
-        admitted = invite(uow.session, reached, now=uow.now, settings=settings, made_by=current_user.account_id)
-        way = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
-        keep_acts(uow, [each.person_id for each in admitted], way, by=uow.actor.id)
+    def create_invitations(uow: UnitOfWork) -> tuple[list[Admission], int]:
+        invitees = find_invitees(uow.session, now=uow.now, area=criteria.area, persons=ticked, invited=criteria.invited)
+        reachable = [
+            invitee for invitee in invitees if not by_mail or invitee.gets_letter(shared=bool(form.get("shared")))
+        ]
+        admitted = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
+        action_kind = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
+        keep_acts(uow, [admission.person_id for admission in admitted], action_kind, by=uow.actor.id)
         if by_mail:
             post(uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id)
-        return admitted, len(found) - len(reached)
+        return admitted, len(invitees) - len(reachable)
 
-    admitted, left_out = transact(act) if not by_mail or has_mail(settings) else ([], 0)
-    for each in admitted:
-        note("invited", account=each.account_id, by=current_user.account_id, way="mail" if by_mail else "paper")
+    admitted, skipped_count = transact(create_invitations) if not by_mail or has_mail(settings) else ([], 0)
+    for admission in admitted:
+        note("invited", account=admission.account_id, by=current_user.account_id, way="mail" if by_mail else "paper")
     if admitted and not by_mail:
         return slips_page(admitted)
     if admitted:
         flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(admitted)), "done")
-    if left_out:
-        told = ngettext(
+    if skipped_count:
+        message = ngettext(
             "%(num)d person cannot be emailed (see the list). Print a sign-in slip instead.",
             "%(num)d people cannot be emailed (see the list). Print sign-in slips instead.",
-            left_out,
+            skipped_count,
         )
-        flash(told, "due")
+        flash(message, "due")
     elif not admitted:
         flash(_("Nobody was invited: tick some people first."), "due")
-    return redirect(url_for("inviting.show", **asked.kept), code=303)
+    return redirect(url_for("inviting.show", **criteria.kept), code=303)
 
 
 def ask_about_address() -> str | None:
-    """Ask before links are made that open on this machine alone: slips of paper are shown once, and would help nobody.
+    """Return a page that asks before creating links that work only on this machine.
 
-    None where others can open them, or somebody has said that these are meant.
+    Slips are shown only once, and would be useless with such links. Return None if other machines can open the links,
+    or if the user has already confirmed.
     """
     if ANYWAY in request.form or not opens_here_only(_site()):
         return None
-    kept = [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED]
-    act = request.full_path.rstrip("?")
-    return render_template("accounts/here_only.html", address=_site(), kept=kept, act=act, anyway=ANYWAY)
+    form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED]
+    form_action = request.full_path.rstrip("?")
+    return render_template("accounts/here_only.html", address=_site(), kept=form_fields, act=form_action, anyway=ANYWAY)
 
 
 def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
-    """Return a page of slips for printing, each in the language of its person; their links stand nowhere else."""
+    """Return a printable page of slips, each in its person's language. The links are not stored anywhere else."""
     site = _site()
     with reading() as read:
-        positions = positions_of(read.session, [each.person_id for each in admitted], read.now)
-        languages = languages_of(read.session, [each.person_id for each in admitted])
-        groups, titles, slips = {group for held in positions.values() for group in held}, {}, []
-        for each in admitted:
-            spoken = languages[each.person_id]
-            with force_locale(spoken):
-                if spoken not in titles:
-                    titles[spoken] = directory().group_titles(read.session, groups)
-                slips.append(slip_of(each, [titles[spoken][held] for held in positions.get(each.person_id, ())], site))
+        positions = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
+        languages = languages_of(read.session, [admission.person_id for admission in admitted])
+        groups, titles, slips = {group for person_positions in positions.values() for group in person_positions}, {}, []
+        for admission in admitted:
+            locale = languages[admission.person_id]
+            with force_locale(locale):
+                if locale not in titles:
+                    titles[locale] = directory().group_titles(read.session, groups)
+                slips.append(
+                    slip_of(
+                        admission,
+                        [titles[locale][position] for position in positions.get(admission.person_id, ())],
+                        site,
+                    )
+                )
     return render_template(template, slips=slips, address=address_to_type(site))
 
 
@@ -235,22 +244,22 @@ def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips
 @requires_role(ADMINISTRATOR)
 @background
 def letters() -> str:
-    """Answer the page of those who were invited how many letters have left by now."""
+    """Return the fragment that shows how many invitation emails have been sent so far."""
     with reading() as read:
         return render_template("accounts/_letters.html", asked=_asked(), letters=_letters(read, _asked()))
 
 
 def _site() -> str:
-    """Return where links lead."""
+    """Return the base URL for links."""
     return composition().settings.site_url or request.url_root
 
 
-def _letters(read: Reading, asked: Asked) -> Mapping[str, int]:
-    return {str(state): count for state, count in count_letters(read.session, asked.area, read.now).items()}
+def _letters(read: Reading, criteria: Asked) -> Mapping[str, int]:
+    return {str(state): count for state, count in count_letters(read.session, criteria.area, read.now).items()}
 
 
 def _page(read: Reading, asked: Asked) -> str:
-    found = find_invitees(
+    invitees = find_invitees(
         read.session,
         now=read.now,
         area=asked.area,
@@ -259,26 +268,26 @@ def _page(read: Reading, asked: Asked) -> str:
         skipped=(asked.page - 1) * PAGE,
         limit=PAGE + 1,
     )
-    shown = found[:PAGE]
-    titles = directory().group_titles(read.session, {held for each in shown for held in each.positions})
-    accounts = {each.person_id: each.account_id for each in shown if each.account_id is not None}
-    home = province_of(asked.area)
-    offices = [(unit.code, unit_name(unit)) for unit in units_below(read.session, [home])] if home else []
+    page = invitees[:PAGE]
+    titles = directory().group_titles(read.session, {position for invitee in page for position in invitee.positions})
+    accounts = {invitee.person_id: invitee.account_id for invitee in page if invitee.account_id is not None}
+    province = province_of(asked.area)
+    offices = [(unit.code, unit_name(unit)) for unit in units_below(read.session, [province])] if province else []
     return render_template(
         "accounts/invite.html",
         asked=asked,
         areas=served_choices(clusters_too=True),
-        home=home,
+        home=province,
         offices=offices,
         count=0 if asked.person else count_invitees(read.session, now=read.now, area=asked.area, invited=asked.invited),
-        people=[(each, [titles[held] for held in each.positions]) for each in shown],
+        people=[(invitee, [titles[position] for position in invitee.positions]) for invitee in page],
         invitations=invitations_of(read.session, accounts) if asked.invited else {},
         letters=_letters(read, asked),
         now=read.now,
         hindrances=HINDRANCES,
         mail=has_mail(composition().settings),
         here_only=_site() if opens_here_only(_site()) else "",
-        pagination=UncountedPage("page", asked.page, len(found) > PAGE),
+        pagination=UncountedPage("page", asked.page, len(invitees) > PAGE),
     )
 
 

@@ -1,4 +1,4 @@
-"""The page of one's own accounts at providers: tie one, take one off, prove with one who one is."""
+"""The page on which users link and unlink their work accounts, or confirm their identity with one."""
 
 from __future__ import annotations
 
@@ -24,14 +24,16 @@ blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 @blueprint.get("/office-accounts")
 @signed_in
 def show() -> str:
-    """List the providers of this installation, and with which account of theirs one signs in."""
+    """List the installation's providers, each with the user's linked work account."""
     with reading() as read:
-        mine = {one.issuer: one for one in identities.of_account(read.session, current_user.account_id)}
+        linked = {
+            identity.issuer: identity for identity in identities.of_account(read.session, current_user.account_id)
+        }
         providers = composition().settings.sign_in_providers
         return render_template(
             "accounts/office_accounts.html",
-            providers=[(each, mine.pop(each.issuer, None)) for each in providers],
-            others=list(mine.values()),  # of providers that are not asked any more
+            providers=[(provider, linked.pop(provider.issuer, None)) for provider in providers],
+            others=list(linked.values()),  # from providers that are no longer configured
         )
 
 
@@ -39,7 +41,7 @@ def show() -> str:
 @signed_in
 @confirmed
 def tie(key: str) -> Response:
-    """Lead to a provider whose account shall open this one."""
+    """Send the user to a provider to link a work account."""
     return lead(known(key), {"for": TIE, "account": current_user.account_id})
 
 
@@ -47,23 +49,23 @@ def tie(key: str) -> Response:
 @signed_in
 @confirmed
 def take_off() -> Response:
-    """Take an account of a provider off, unless there would be no way to sign in any more."""
-    chosen = request.form.get("identity", "")
-    number = int(chosen) if chosen.isdecimal() and int(chosen) <= LARGEST_ID else 0
+    """Unlink a work account, unless the user could no longer sign in without it."""
+    submitted_id = request.form.get("identity", "")
+    identity_id = int(submitted_id) if submitted_id.isdecimal() and int(submitted_id) <= LARGEST_ID else 0
     account_id, session_id, settings = current_user.account_id, current_user.session_id, composition().settings
 
-    def act(uow: UnitOfWork) -> str | None:
+    def unlink(uow: UnitOfWork) -> str | None:
         account = service.get_account(uow.session, account_id)
         assert account is not None, "the session's account"
-        asked = {each.issuer for each in settings.sign_in_providers}
-        others = [one for one in identities.of_account(uow.session, account) if one.id != number]
+        configured_issuers = {provider.issuer for provider in settings.sign_in_providers}
+        others = [identity for identity in identities.of_account(uow.session, account) if identity.id != identity_id]
         has_password = bool(account.password_hash) and identities.may_use_password(account.login, settings)
-        if not has_password and not any(one.issuer in asked for one in others):
+        if not has_password and not any(identity.issuer in configured_issuers for identity in others):
             return None
-        identities.take_off(uow.session, account_id, number, now=uow.now, keeping=session_id)
+        identities.take_off(uow.session, account_id, identity_id, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    token = transact(act)
+    token = transact(unlink)
     if token is None:
         flash(_("You would no longer be able to sign in. Set a password or link another account first."), "due")
     else:
@@ -77,8 +79,8 @@ def take_off() -> Response:
 @signed_in
 @while_enrolling
 def confirm(key: str) -> Response:
-    """Let a provider ask anew who is there."""
-    errand = {"for": CONFIRM, "account": current_user.account_id, "next": own_page(request.form.get("next"), "")}
+    """Send the user to a provider to be authenticated again."""
+    intent = {"for": CONFIRM, "account": current_user.account_id, "next": own_page(request.form.get("next"), "")}
     with reading() as read:
-        errand["asked_at"] = int(read.now.timestamp())
-    return lead(known(key), errand, afresh=True)
+        intent["asked_at"] = int(read.now.timestamp())
+    return lead(known(key), intent, afresh=True)

@@ -1,4 +1,4 @@
-"""Pages on which one changes the own password, and proves who one is before something else is changed."""
+"""The pages on which users change their password, and confirm their identity before other changes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ blueprint = Blueprint("own_password", __name__, url_prefix="/account")
 @signed_in
 @while_choosing
 def show() -> str:
-    """Ask for the present and the new password."""
+    """Ask for the current and the new password."""
     return _password_page([])
 
 
@@ -35,15 +35,15 @@ def show() -> str:
 @signed_in
 @while_choosing
 def change() -> tuple[str, int] | Response:
-    """Change the password: all other sessions end, and this one goes on under a new token.
+    """Change the password. All other sessions end, and this one gets a new token.
 
-    Who has just signed in with a password that somebody else has set need not type that one again.
+    A user who has just signed in with a password that somebody else set does not have to type it again.
     """
     if not reauthentication.has_password():
         return _password_page([]), 422
-    present, new, again = (request.form.get(name, "") for name in ("password", "new_password", "again"))
-    errors = _problems(present, new, again)
-    if not errors and _asks_present() and (problem := reauthentication.check(password=present)):
+    current, new, again = (request.form.get(name, "") for name in ("password", "new_password", "again"))
+    errors = _problems(current, new, again)
+    if not errors and _asks_present() and (problem := reauthentication.check(password=current)):
         errors.append(FormError("password", problem))
     if not errors and current_user.must_choose and reauthentication.is_present_password(new):
         errors.append(FormError("new_password", same_as_before()))
@@ -53,13 +53,13 @@ def change() -> tuple[str, int] | Response:
         hashed = hash_password(new)
     account_id, session_id = current_user.account_id, current_user.session_id
 
-    def act(uow: UnitOfWork) -> str:
+    def save_password(uow: UnitOfWork) -> str:
         account = service.get_account(uow.session, account_id)
         assert account is not None, "the session's account"
         service.change_password(uow.session, account, hashed, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
 
-    browser_session.give_renewed(transact(act))
+    browser_session.give_renewed(transact(save_password))
     note("password_changed", account=account_id)
     flash(_("Your password has been changed. All other devices are signed out."), "done")
     return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
@@ -69,7 +69,7 @@ def change() -> tuple[str, int] | Response:
 @signed_in
 @while_enrolling
 def confirm() -> str:
-    """Ask somebody to prove who they are."""
+    """Ask the user to confirm their identity."""
     return reauthentication.confirm_page("", own_page(request.args.get("next"), ""))
 
 
@@ -77,7 +77,7 @@ def confirm() -> str:
 @signed_in
 @while_enrolling
 def confirm_submit() -> tuple[str, int] | Response:
-    """Check it, and lead back to what they wanted to do."""
+    """Check the password or code, and return the user to the page that they came from."""
     typed = request.form.get("code") or request.form.get("password", "")
     if problem := reauthentication.prove(typed):
         return reauthentication.confirm_page(problem, own_page(request.form.get("next"), "")), 422
@@ -88,12 +88,12 @@ def _asks_present() -> bool:
     return not (current_user.must_choose and current_user.confirmed)
 
 
-def _problems(present: str, new: str, again: str) -> list[FormError]:
-    missing = [FormError("password", _("Type your current password."))] if _asks_present() and not present else []
+def _problems(current: str, new: str, again: str) -> list[FormError]:
+    missing = [FormError("password", _("Type your current password."))] if _asks_present() and not current else []
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
-        own = own_words(read.session, account) if account is not None else ()
-    return missing + problems_of(new, again, own=own, present=present)
+        personal_words = own_words(read.session, account) if account is not None else ()
+    return missing + problems_of(new, again, own=personal_words, present=current)
 
 
 def _password_page(errors: list[FormError]) -> str:

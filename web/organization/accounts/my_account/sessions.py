@@ -1,4 +1,4 @@
-"""The page of one's own sessions: which devices are signed in, and signing them out."""
+"""The page on which users see their signed-in devices and sign them out."""
 
 from __future__ import annotations
 
@@ -55,17 +55,19 @@ def show() -> str:
 @confirmed
 def end() -> Response:
     """End one session of this account, or all others."""
-    chosen, others = request.form.get("session", ""), request.form.get("which") == "others"
-    account_id, present = current_user.account_id, current_user.session_id
+    submitted_id, ends_others = request.form.get("session", ""), request.form.get("which") == "others"
+    account_id, current_id = current_user.account_id, current_user.session_id
 
-    def act(uow: UnitOfWork) -> int:
-        if others:
-            return sessions.end_all_sessions(uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=present)
-        if not chosen.isdecimal() or int(chosen) > LARGEST_ID:
+    def end_selected(uow: UnitOfWork) -> int:
+        if ends_others:
+            return sessions.end_all_sessions(
+                uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=current_id
+            )
+        if not submitted_id.isdecimal() or int(submitted_id) > LARGEST_ID:
             return 0
-        return int(sessions.end_session(uow.session, int(chosen), account_id, EndReason.BY_OWNER, now=uow.now))
+        return int(sessions.end_session(uow.session, int(submitted_id), account_id, EndReason.BY_OWNER, now=uow.now))
 
-    count = transact(act)
+    count = transact(end_selected)
     note("sessions_ended_by_owner", account=account_id, count=count)
     if count:
         flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")

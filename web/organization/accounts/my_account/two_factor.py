@@ -1,4 +1,4 @@
-"""Pages on which one sets up an authenticator as second step, gets new recovery codes, or turns it off."""
+"""The pages on which users set up two-factor authentication, get new recovery codes, or turn it off."""
 
 from __future__ import annotations
 
@@ -28,15 +28,15 @@ blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor
 @signed_in
 @while_enrolling
 def show() -> str:
-    """Tell whether there is a second step, and what can be done about it."""
+    """Show whether two-factor authentication is enabled, and the actions that are available."""
     with reading() as read:
-        found = two_factor.find(read.session, current_user.account_id)
-        left = two_factor.recovery_codes_left(read.session, current_user.account_id)
-        enabled_at = found.enabled_at if found is not None else None
+        factor = two_factor.find(read.session, current_user.account_id)
+        codes_left = two_factor.recovery_codes_left(read.session, current_user.account_id)
+        enabled_at = factor.enabled_at if factor is not None else None
     return render_template(
         "accounts/second_factor.html",
         enabled_at=enabled_at,
-        left=left,
+        left=codes_left,
         few=two_factor.FEW_LEFT,
         needed=_is_needed(),
         wanted=_wanted(),
@@ -48,7 +48,7 @@ def show() -> str:
 @while_enrolling
 @confirmed
 def set_up() -> str:
-    """Show a new secret as a picture and as text; nothing is stored before a code of it was typed."""
+    """Show a new secret as a QR code and as text. Nothing is stored until the user enters a matching code."""
     return _set_up_page(two_factor.new_secret())
 
 
@@ -57,7 +57,7 @@ def set_up() -> str:
 @while_enrolling
 @confirmed
 def set_up_submit() -> str | tuple[str, int] | Response:
-    """Check the first code; then the second step is on, and the recovery codes are shown, once."""
+    """Check the first code, enable two-factor authentication, and show the recovery codes once."""
     account_id, session_id = current_user.account_id, current_user.session_id
     try:
         secret = present_sealer().unseal(request.form.get("secret", ""), purpose=_purpose())
@@ -70,17 +70,17 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     if step is None:
         problem = _("This code is incorrect or has expired. Enter the one shown now.")
         return _set_up_page(secret, problem), 422
-    sealed = present_sealer().seal(secret, purpose=two_factor.purpose_of(account_id))
-    codes, stored = two_factor.new_recovery_codes()
+    encrypted_secret = present_sealer().seal(secret, purpose=two_factor.purpose_of(account_id))
+    codes, code_hashes = two_factor.new_recovery_codes()
     settings = composition().settings
 
-    def act(uow: UnitOfWork) -> str:
-        two_factor.enable(uow.session, account_id, sealed, step=step, now=uow.now)
-        two_factor.store_recovery_codes(uow.session, account_id, stored)
+    def enable(uow: UnitOfWork) -> str:
+        two_factor.enable(uow.session, account_id, encrypted_secret, step=step, now=uow.now)
+        two_factor.store_recovery_codes(uow.session, account_id, code_hashes)
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.promote(uow.session, session_id, Stage.FULL, now=uow.now, settings=settings)
 
-    browser_session.give_renewed(transact(act))
+    browser_session.give_renewed(transact(enable))
     note("second_factor_enabled", account=account_id)
     return _codes_page(codes, new=True)
 
@@ -89,17 +89,17 @@ def set_up_submit() -> str | tuple[str, int] | Response:
 @signed_in
 @confirmed
 def new_codes() -> str | Response:
-    """Make new recovery codes in the place of all earlier ones, and show them, once."""
+    """Replace all recovery codes, and show the new ones once."""
     account_id = current_user.account_id
-    codes, stored = two_factor.new_recovery_codes()
+    codes, code_hashes = two_factor.new_recovery_codes()
 
-    def act(uow: UnitOfWork) -> bool:
+    def replace_codes(uow: UnitOfWork) -> bool:
         if two_factor.find(uow.session, account_id) is None:
             return False
-        two_factor.store_recovery_codes(uow.session, account_id, stored)
+        two_factor.store_recovery_codes(uow.session, account_id, code_hashes)
         return True
 
-    if not transact(act):
+    if not transact(replace_codes):
         return redirect(url_for("own_factor.show"), code=303)
     note("recovery_codes_made", account=account_id)
     return _codes_page(codes, new=False)
@@ -109,29 +109,29 @@ def new_codes() -> str | Response:
 @signed_in
 @confirmed
 def turn_off() -> Response:
-    """Turn the second step off, unless the role asks for it."""
+    """Turn off two-factor authentication, unless the user's role requires it."""
     if _is_needed():
         flash(_("Your position requires two-factor authentication. Set it up on another device instead."), "due")
         return redirect(url_for("own_factor.show"), code=303)
     account_id, session_id = current_user.account_id, current_user.session_id
 
-    def act(uow: UnitOfWork) -> str:
+    def disable(uow: UnitOfWork) -> str:
         two_factor.remove(uow.session, account_id)
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    browser_session.give_renewed(transact(act))
+    browser_session.give_renewed(transact(disable))
     warn("second_factor_disabled", account=account_id)
     flash(_("Two-factor authentication is off. All other devices are signed out."), "done")
     return redirect(url_for("own_factor.show"), code=303)
 
 
 def _set_up_page(secret: str, problem: str = "") -> str:
-    address = two_factor.address_of(secret, current_user.login)
+    uri = two_factor.address_of(secret, current_user.login)
     return render_template(
         "accounts/set_up_factor.html",
-        picture=picture_of(address),
-        address=address,
+        picture=picture_of(uri),
+        address=uri,
         typed=grouped(secret),
         sealed=present_sealer().seal(secret, purpose=_purpose()),
         problem=problem,
@@ -147,7 +147,7 @@ def _codes_page(codes: list[str], *, new: bool) -> str:
 
 
 def _purpose() -> str:
-    """Return what the secret of a page is sealed for: this session of this account."""
+    """Return the encryption context that ties the secret in the set-up page to this session and account."""
     return f"setting up in session {current_user.session_id} of account {current_user.account_id}"
 
 
