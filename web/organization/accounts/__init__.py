@@ -134,7 +134,8 @@ def _has_moved(read: Reading, web_session: OpenSession, capacities: Sequence[Cap
 
     Governors change provinces on 1 October. They stay signed in, with the rights of the new position.
     """
-    session, settings = read.session, composition().settings
+    session = read.session
+    settings = composition().settings
     if not capacities or not has_moved(session, web_session.person_id, web_session.created_at, read.now):
         return False
     recorded_later = written_since(session, web_session.person_id, web_session.created_at)

@@ -311,7 +311,8 @@ converts("users.send_link")(lambda _uow, form: IssueSignInSlip(form.arguments["a
 
 
 def _list(read: Reading) -> str:
-    text, after = request.args.get("q", "")[:LONGEST], service.clean_login(request.args.get("after", ""))
+    text = request.args.get("q", "")[:LONGEST]
+    after = service.clean_login(request.args.get("after", ""))
     accounts = service.list_accounts(read.session, after=after, limit=PAGE + 1, text=text)
     page, pagination = cursor_page("after", accounts, PAGE, lambda account: account.login)
     people = {account.person_id for account in page}

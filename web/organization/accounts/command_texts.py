@@ -64,7 +64,8 @@ def refusal(error: DomainError) -> str:
 
 def report(command: AccountCommand[Any], result: Admission | None) -> str | None:
     """Log an applied command and confirm it to the user. For a sign-in slip, return the page that shows it."""
-    account, by = command.account, current_user.account_id
+    account = command.account
+    by = current_user.account_id
     if result is not None:
         note("link_given", account=account, by=by, way="paper")
         return slips_page([result])

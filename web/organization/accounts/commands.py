@@ -172,7 +172,8 @@ class IssueSignInSlip(AccountCommand[Admission]):
     @override
     def apply(self, uow: UnitOfWork, /) -> Admission:
         guard(uow.session, uow.actor, *self.actions(uow))
-        account, settings = self.row(uow.session), account_settings(uow.session)
+        account = self.row(uow.session)
+        settings = account_settings(uow.session)
         purpose = identities.purpose_of_link(account, settings)
         (admitted,) = admit(uow.session, [account], purpose, now=uow.now, settings=settings, made_by=own_account(uow))
         if account.has_begun:

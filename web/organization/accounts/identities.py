@@ -42,7 +42,9 @@ def account_of(session: Session, visitor: Visitor, settings: Settings, *, now: d
     )
     if identity is None:
         return None
-    identity.subject, identity.shown, identity.used_at = forms[0], visitor.shown, now
+    identity.subject = forms[0]
+    identity.shown = visitor.shown
+    identity.used_at = now
     return session.get_one(Account, identity.account_id)
 
 

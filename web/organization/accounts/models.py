@@ -73,9 +73,8 @@ class Account(Base):
     person_id: Mapped[str] = mapped_column(String(64), unique=True)
     login: Mapped[str] = mapped_column(String(100), unique=True)  # lower case
     password_hash: Mapped[str | None] = mapped_column(String(200))
-    must_choose: Mapped[bool] = mapped_column(
-        default=False
-    )  # somebody else knows the password: another one comes first
+    # Whether somebody else knows the password, so that the owner must choose a new one first.
+    must_choose: Mapped[bool] = mapped_column(default=False)
     # The hash of an email address that once identified only this account. It stays this account's sign-in name if other
     # people get the same address.
     address_mark: Mapped[str | None] = mapped_column(String(64))
@@ -125,9 +124,8 @@ class WebSession(Base):
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     token_hash: Mapped[str] = mapped_column(String(64), unique=True)
     account_id: Mapped[int] = mapped_column(BIG, ForeignKey("web_account.id"))
-    stage: Mapped[str] = mapped_column(
-        String(10)
-    )  # what is still missing: see web.organization.accounts.credentials.sessions.Stage
+    # The progress of the sign-in: see web.organization.accounts.credentials.sessions.Stage.
+    stage: Mapped[str] = mapped_column(String(10))
     capacity: Mapped[str] = mapped_column(String(100))  # the position in which the person acts
     # a hash of the person's capacities: see permissions_stamp
     authority: Mapped[str] = mapped_column(String(64))

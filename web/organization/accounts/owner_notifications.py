@@ -40,7 +40,10 @@ def tell_owners(uow: UnitOfWork, persons: Collection[str], what: WayIn, *, by: s
 
 def note_act(uow: UnitOfWork, account: Account, what: WayIn, *, by: str, reason: str) -> None:
     """Log an action on an account, and notify its owner if the account is in use."""
-    (tell_owners if account.has_begun else keep_acts)(uow, [account.person_id], what, by=by, reason=reason)
+    if account.has_begun:
+        tell_owners(uow, [account.person_id], what, by=by, reason=reason)
+    else:
+        keep_acts(uow, [account.person_id], what, by=by, reason=reason)
 
 
 def note_addresses(uow: UnitOfWork, persons: Collection[str], *, by: str) -> None:

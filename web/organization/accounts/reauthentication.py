@@ -75,6 +75,7 @@ def confirm_page(problem: str, next_url: str, *, holds_act: bool = False) -> str
         has_factor = two_factor.find(read.session, current_user.account_id) is not None
         linked_issuers = {identity.issuer for identity in identities.of_account(read.session, current_user.account_id)}
     providers = [provider for provider in composition().settings.sign_in_providers if provider.issuer in linked_issuers]
+    credential_field = "code" if has_factor else "password"
     return render_template(
         "accounts/confirm.html",
         problem=problem,
@@ -84,7 +85,7 @@ def confirm_page(problem: str, next_url: str, *, holds_act: bool = False) -> str
         wanted=next_url,
         act=request.full_path.rstrip("?") if holds_act else "",
         kept=[field for field in request.form.items(multi=True) if field[0] not in CARRIED] if holds_act else (),
-        proof=PROOF if holds_act else "code" if has_factor else "password",
+        proof=PROOF if holds_act else credential_field,
     )
 
 

@@ -63,7 +63,8 @@ def change_password(
 
     Pass `must_choose` if somebody else set the password, so that the owner replaces it at the next sign-in.
     """
-    account.password_hash, account.must_choose = password_hash, must_choose
+    account.password_hash = password_hash
+    account.must_choose = must_choose
     end_links(session, [account.id], now=now)
     end_all_sessions(session, account.id, EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
 

@@ -21,7 +21,9 @@ from web.organization.accounts.models import Account, are_open
 from web.organization.accounts.service import AS_NUMBER, clean_login
 from workflows.organization.models import Person
 
-_FEWEST, _MOST = 100_000, 999_999  # no leading zero, because spreadsheets remove it
+# no leading zero, because spreadsheets remove it
+_FEWEST = 100_000
+_MOST = 999_999
 _NUMBER: Final = re.compile(r"[0-9]{6}")
 
 

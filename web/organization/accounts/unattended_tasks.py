@@ -51,7 +51,8 @@ def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -
     A vacant national body does not concern a province until its plan waits there and so cannot proceed.
     """
     by_id: dict[str, Unattended] = {}
-    filters, after = [TaskFilter(without_candidates=True)], ""
+    filters = [TaskFilter(without_candidates=True)]
+    after = ""
     while groups := read.tasks.waiting_groups(limit=PAGE, after=after):
         unreached = set(groups) - _People(read, groups, demo=demo).reached
         if unreached:
@@ -112,7 +113,8 @@ def _waiting(read: UnitOfWork, wanted: TaskFilter) -> Iterator[Sequence[Task]]:
 
 def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[Unattended]:
     candidate_groups = {group for task in tasks for group in task.candidate_groups}
-    coverage, known_positions = _People(read, candidate_groups, demo=demo), existing(read.session, candidate_groups)
+    coverage = _People(read, candidate_groups, demo=demo)
+    known_positions = existing(read.session, candidate_groups)
     active_users = _who_can_come(read, {person for task in tasks for person in persons_of(task)}, demo=demo)
     for task in tasks:
         groups = tuple(task.candidate_groups)
@@ -126,5 +128,13 @@ def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[U
         exists = not known_positions.isdisjoint(groups)
         persons = persons_of(task) if task.assignee or not groups else ()
         yield Unattended(
-            task.id, task.name, groups, task.created_at, task.instance_id, exists, is_vacant, account, persons
+            task_id=task.id,
+            name=task.name,
+            groups=groups,
+            since=task.created_at,
+            instance_id=task.instance_id,
+            exists=exists,
+            is_vacant=is_vacant,
+            account=account,
+            persons=persons,
         )

@@ -33,7 +33,8 @@ _DESCRIBERS: Final[dict[str, Callable[[Reading, Any], Description]]] = {}
 
 def describes(command: type[C], heading: LazyString, describer: Callable[[Reading, C], Description]) -> None:
     """Register the heading and the description of a kind of command."""
-    HEADINGS[command.kind], _DESCRIBERS[command.kind] = heading, describer
+    HEADINGS[command.kind] = heading
+    _DESCRIBERS[command.kind] = describer
 
 
 def describe(read: Reading, command: Command) -> Description:

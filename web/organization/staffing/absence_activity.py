@@ -70,11 +70,11 @@ def done_meanwhile(
         subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps}))
         done_steps = [
             DoneStep(
-                step,
-                names.at(step.actor, step.at),
-                subjects.get(step.business_key),
-                _papers(read, step),
-                opens_task(read, current_user, step.task_id),
+                step=step,
+                who=names.at(step.actor, step.at),
+                subject=subjects.get(step.business_key),
+                papers=_papers(read, step),
+                opens=opens_task(read, current_user, step.task_id),
             )
             for step in steps[:SHOWN]
         ]
@@ -83,7 +83,8 @@ def done_meanwhile(
 
 
 def _papers(read: Reading, step: DoneByOrder) -> list[str]:
-    task, order = read.tasks.get(step.task_id), split_capacity(step.capacity)[1]
+    task = read.tasks.get(step.task_id)
+    order = split_capacity(step.capacity)[1]
     references = []
     if edition := editions_before(read.session, task).get(step.business_key):
         references.append(_("Edition %(number)s", number=edition))

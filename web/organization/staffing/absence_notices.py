@@ -38,7 +38,9 @@ def absent(read: Reading, person: str) -> Absent | None:
     )
     has_done = any(step.at >= since for steps in latest_steps for step in steps)
     current = next((absence for absence in absences if absence.valid_to is None or absence.valid_to > read.now), None)
-    return Absent(substitute_words(read, current) if current else "", has_done) if current or has_done else None
+    if not current and not has_done:
+        return None
+    return Absent(who_acts=substitute_words(read, current) if current else "", has_done=has_done)
 
 
 def lately(absences: Sequence[Absence], now: dt.datetime) -> list[Absence]:

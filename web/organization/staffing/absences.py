@@ -202,7 +202,9 @@ def back(absence_id: int) -> Response:
     """End an absence early, or cancel it."""
 
     def record_return(uow: UnitOfWork) -> bool:
-        session, now, person_id = uow.session, uow.now, current_user.person_id
+        session = uow.session
+        now = uow.now
+        person_id = current_user.person_id
         absences = absences_of(session, person_id)
         ending = next((absence for absence in absences if absence.id == absence_id), None) or abort(404)
         shortened = [absence for absence in absences if cut_of(session, absence) is not None]
@@ -267,7 +269,8 @@ def _current(read: Reading, lasting: Sequence[Absence]) -> Absence | None:
 
 def _page(read: Reading, form: AbsenceForm) -> str:
     person_id = current_user.person_id
-    absences, positions = absences_of(read.session, person_id), held_by(read.session, person_id, read.now)
+    absences = absences_of(read.session, person_id)
+    positions = held_by(read.session, person_id, read.now)
     orders = others_orders(read.session, positions, read.now)
     names = directory().names_of(read.session, {absence.substitute_id for absence in absences}) if absences else {}
     gaps = {

@@ -105,7 +105,8 @@ def import_overview(command: ImportStaffList, rows: Sequence[Difference]) -> Ove
 def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
     """Show a new person's email address in the rows of their terms. Rows link by name, so namesakes stay separate."""
     people = [row.after for row in rows if row.item[0] == _NEW_PERSON]
-    counts, appointed = Counter(person[0] for person in people), {row.item[0] for row in rows}
+    counts = Counter(person[0] for person in people)
+    appointed = {row.item[0] for row in rows}
     details = {name: (_NEW_PERSON, *email) for name, *email in people if counts[name] == 1 and name in appointed}
     return [
         row._replace(after=(*row.after, *details.get(row.item[0], ())))

@@ -69,7 +69,8 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
         if isinstance(command, NameSuccessor):
             flash(_("Saved. From %(date)s on the remaining work transfers automatically.", date=date), "done")
         else:
-            name, title = name_of(read, result.person), title_of(read, command.position)
+            name = name_of(read, result.person)
+            title = title_of(read, command.position)
             flash(_("%(who)s: %(position)s from %(date)s on.", who=name, position=title, date=date), "done")
         if result.kept:
             retained = title_of(read, *result.kept)
@@ -82,7 +83,8 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
 def order_issued(command: IssueActingOrder, result: Appointed) -> None:
     """Flash the start date of an acting order, and which plans the substitute cannot sign."""
     with reading() as read:
-        name, barred = name_of(read, command.person), barred_words(read, [command.position], [command.person])
+        name = name_of(read, command.person)
+        barred = barred_words(read, [command.position], [command.person])
     message = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(result.start))
     flash(" ".join([message, *barred]), "done")
 
@@ -108,7 +110,8 @@ def end_undone(command: UndoEnd, _result: None) -> None:
     """Flash a message that names the person and the position in which they continue."""
     with reading() as read:
         appointment = command.row(read.session)
-        name, title = name_of(read, appointment.person_id), title_of(read, appointment.position)
+        name = name_of(read, appointment.person_id)
+        title = title_of(read, appointment.position)
     flash(_("The end is undone. %(who)s continues as %(position)s.", who=name, position=title), "done")
 
 
@@ -160,7 +163,8 @@ def departure_recorded(command: RecordDeparture, _result: None) -> None:
     """Flash the last day on which the departing person can work."""
     with reading() as read:
         person = get_person(read.session, command.person)
-        name, tonight = person.name, leaves_tonight(person, read.now)
+        name = person.name
+        tonight = leaves_tonight(person, read.now)
     flash(_("%(who)s leaves the service. Last day: %(date)s.", who=name, date=long_date(command.end)), "done")
     if tonight:
         flash(_("%(who)s can sign in and work until midnight. You can close the account immediately.", who=name), "due")
@@ -169,7 +173,8 @@ def departure_recorded(command: RecordDeparture, _result: None) -> None:
 def departure_undone(command: UndoDeparture, occupied: Sequence[str]) -> None:
     """Flash whether the person has all their positions again."""
     with reading() as read:
-        name, titles = name_of(read, command.person), title_of(read, *occupied)
+        name = name_of(read, command.person)
+        titles = title_of(read, *occupied)
     if occupied:
         flash(
             _("%(who)s has not left. Somebody else is there by now: %(positions)s.", who=name, positions=titles), "done"

@@ -100,7 +100,9 @@ class AppointmentForm(StaffingForm):
 
     @override
     def command(self) -> AppointPerson:
-        return AppointPerson(self.position, self.person, self.start, self.end, self.title)
+        return AppointPerson(
+            position=self.position, person=self.person, start=self.start, end=self.end, title=self.title
+        )
 
 
 class ActingOrderForm(StaffingForm):
@@ -136,7 +138,15 @@ class ActingOrderForm(StaffingForm):
     @override
     def command(self) -> IssueActingOrder:
         kind = ActingKind(self.kind)
-        return IssueActingOrder(self.position, self.person, kind, self.number, self.dated, self.start, self.end)
+        return IssueActingOrder(
+            position=self.position,
+            person=self.person,
+            acting=kind,
+            number=self.number,
+            dated=self.dated,
+            start=self.start,
+            end=self.end,
+        )
 
 
 class EndTermForm(StaffingForm):
@@ -161,14 +171,9 @@ def refusal(error: DomainError) -> tuple[str, str]:
     if isinstance(error, PositionTaken):
         return "person", taken_words(error)
     if isinstance(error, PeriodRefused):
-        return (
-            ("reason", str(_("This has ended already.")))
-            if request.form.get("act") == "end"
-            else (
-                "end",
-                str(_("The last day must not come before the first.")),
-            )
-        )
+        if request.form.get("act") == "end":
+            return "reason", str(_("This has ended already."))
+        return "end", str(_("The last day must not come before the first."))
     if isinstance(error, OrderRefused):
         return ("end", beyond_words(error)) if error.facts.get("why") == "beyond" else _refusal_of_order(error)
     messages = {
@@ -236,7 +241,9 @@ def taken_words(error: PositionTaken) -> str:
                 who=name,
             )
         )
-    when = period(since, until if isinstance(until, dt.datetime) else None) if isinstance(since, dt.datetime) else ""
+    when = ""
+    if isinstance(since, dt.datetime):
+        when = period(since, until if isinstance(until, dt.datetime) else None)
     return str(
         _(
             "%(who)s holds this position in that time (%(when)s). Choose other days, or correct the dates there first.",

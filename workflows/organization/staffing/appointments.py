@@ -121,7 +121,8 @@ class _CandidateCommand(StaffingCommand[Appointed]):
         query = select(Holding).where(
             Holding.person_id == self.candidate.person, covers(Holding, max(begins(self.start), uow.now))
         )
-        appointments, may_change = uow.session.scalars(query.order_by(Holding.id)).all(), StaffingRules(uow).may_change
+        appointments = uow.session.scalars(query.order_by(Holding.id)).all()
+        may_change = StaffingRules(uow).may_change
         return [appointment for appointment in appointments if may_change(appointment)], [
             appointment.position for appointment in appointments if not may_change(appointment)
         ]
@@ -196,7 +197,8 @@ class NameSuccessor(_CandidateCommand):
     @override
     def apply(self, uow: UnitOfWork, /) -> Appointed:
         leaving, retained_positions = self._leaving(uow)
-        person, start = self._prepare(uow, leaving), begins(self.start)
+        person = self._prepare(uow, leaving)
+        start = begins(self.start)
         for position, after in self._places(uow.session):
             succeed(
                 uow.session,

@@ -112,7 +112,8 @@ class CorrectPerson(_PersonCommand[Corrected]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        changes, rules = self._changes(uow.session), StaffingRules(uow)
+        changes = self._changes(uow.session)
+        rules = StaffingRules(uow)
         return [
             *(rules.address_actions([self.person]) if "email" in changes else ()),
             *(rules.rename_actions([self.person]) if "name" in changes else ()),
@@ -125,7 +126,8 @@ class CorrectPerson(_PersonCommand[Corrected]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Corrected:
-        person, changes = get_person(uow.session, self.person), self._changes(uow.session)
+        person = get_person(uow.session, self.person)
+        changes = self._changes(uow.session)
         correct_person(
             uow.session,
             person.id,
@@ -135,13 +137,15 @@ class CorrectPerson(_PersonCommand[Corrected]):
             actor=uow.actor,
             now=uow.now,
         )
-        renamed, readdressed = ([person.id] if name in changes else [] for name in ("name", "email"))
+        renamed = [person.id] if "name" in changes else []
+        readdressed = [person.id] if "email" in changes else []
         accounts = update_accounts(uow, renamed=renamed, readdressed=readdressed)
         return Corrected(bool(renamed), bool(readdressed), accounts)
 
     def _changes(self, session: Session) -> dict[str, str]:
         person = get_person(session, self.person)
-        typed, present = {"name": tidy(self.name), "email": address_of(self.email) or ""}, person_fields(person)
+        typed = {"name": tidy(self.name), "email": address_of(self.email) or ""}
+        present = person_fields(person)
         edited = edited_fields(typed, present, self.shown, partial(last_corrected_by, session, person))
         return {name: typed[name] for name in edited if typed[name] != present[name]}
 

@@ -104,7 +104,8 @@ class _Comparison:
     """
 
     def __init__(self, pairs: Mapping[Row, Row | None], now: dt.datetime) -> None:
-        self._pairs, self._now = pairs, now
+        self._pairs = pairs
+        self._now = now
         added = [row for row, before in pairs.items() if before is None]
         self._new_people = {row.id: row.name for row in added if isinstance(row, Person)}
         self._new_offices = {row.code: row.name_th for row in added if isinstance(row, Unit)}

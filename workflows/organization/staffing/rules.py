@@ -40,7 +40,9 @@ class StaffingRules:
     """The rules for one actor. Commands enforce them, and pages ask them what to offer."""
 
     def __init__(self, read: UnitOfWork, actor: Actor | None = None) -> None:
-        self._read, self._session, self._now = read, read.session, read.now
+        self._read = read
+        self._session = read.session
+        self._now = read.now
         self._actor = actor or read.actor
 
     @cached_property
@@ -109,7 +111,8 @@ class StaffingRules:
             ends: The positions in which a term ends or is shortened. Removing a signer also changes who may sign.
             gaining: The people who get the term or the order. An acting head needs approval to give themselves either.
         """
-        groups, own_positions = self._actor.groups, self._own_positions
+        groups = self._actor.groups
+        own_positions = self._own_positions
         own_gain = own_positions is not None and self._actor.id in gaining
 
         def affects_peers(positions: Collection[str]) -> bool:

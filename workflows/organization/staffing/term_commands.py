@@ -84,7 +84,8 @@ class EndTerm(StaffingCommand[bool]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        term, rules = self.row(uow.session), StaffingRules(uow)
+        term = self.row(uow.session)
+        rules = StaffingRules(uow)
         could_issue_alone = self.is_order and not rules.actions(orders=[term.position])
         is_over = term.valid_to is not None and term.valid_to <= uow.now
         if could_issue_alone or is_over or term.person_id == uow.actor.id:
@@ -121,7 +122,8 @@ class HoldingCommand(StaffingCommand[Result]):
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
-        appointment, rules = self.row(uow.session), StaffingRules(uow)
+        appointment = self.row(uow.session)
+        rules = StaffingRules(uow)
         rules.lock_person(appointment.person_id)
         rules.require(rules.may_change(appointment))
         uow.session.refresh(appointment, with_for_update=True)
@@ -146,7 +148,8 @@ class TransferPerson(HoldingCommand[Appointed]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        row, rules = self.row(uow.session), StaffingRules(uow)
+        row = self.row(uow.session)
+        rules = StaffingRules(uow)
         rules.require(rules.may_staff(self.position))
         if row not in open_holdings(uow, row.person_id):
             raise PeriodRefused(f"Expected a position that the person still holds, but {row.id} has ended.")
@@ -200,7 +203,8 @@ class CorrectTerm(HoldingCommand[None]):
         gaining = [appointment.person_id] if start < appointment.valid_from or ends_later else []
         if start > appointment.valid_from and (predecessor := gives_way_to(uow.session, appointment)):
             gaining.append(predecessor.person_id)
-        positions, is_shortened = [appointment.position], start > appointment.valid_from or ends_earlier
+        positions = [appointment.position]
+        is_shortened = start > appointment.valid_from or ends_earlier
         return StaffingRules(uow).actions(
             begins=positions if gaining else None, ends=positions if is_shortened else None, gaining=gaining
         )
@@ -222,7 +226,8 @@ class CorrectTerm(HoldingCommand[None]):
     def _wanted(self, session: Session, appointment: Holding) -> tuple[dt.datetime, dt.datetime | None, str]:
         """Return the new start, end and title. A day that stays the same keeps its time of day."""
         changed_by = partial(term_changed_by, session, appointment)
-        typed, present = {"title": self.title, "start": self.start, "end": self.end}, term_fields(appointment)
+        typed = {"title": self.title, "start": self.start, "end": self.end}
+        present = term_fields(appointment)
         edited = {
             name for name in edited_fields(typed, present, self.shown, changed_by) if typed[name] != present[name]
         }

@@ -64,8 +64,10 @@ class UndoStaffImport(UndoImport):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         """Count the action for which the import was approved, and each change in both directions."""
-        stored_import, rules = self.stored(uow), StaffingRules(uow)
-        rows, request = _rows(uow, stored_import), record_of(stored_import, StaffRecord).request
+        stored_import = self.stored(uow)
+        rules = StaffingRules(uow)
+        rows = _rows(uow, stored_import)
+        request = record_of(stored_import, StaffRecord).request
         redated = [row for row, written in rows.items() if set(written.before) != {"title"}]
         positions = {row.position for row in redated if isinstance(row, Holding)}
         orders = {row.position for row in redated if isinstance(row, ActingOrder) and row.absence_id is None}
@@ -95,7 +97,8 @@ class UndoStaffImport(UndoImport):
 
     @override
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
-        session, rows = uow.session, _rows(uow, stored_import)
+        session = uow.session
+        rows = _rows(uow, stored_import)
         guard(session, uow.actor, "appoint", "dismiss")
         for row, written in rows.items():
             if written.before:
@@ -132,7 +135,8 @@ def _remove(uow: UnitOfWork, row: Row) -> None:
     if isinstance(row, Unit):
         _correct(uow, row, {"closed_at": uow.now})
     elif isinstance(row, Person):
-        row.left_at, row.email = uow.now, None
+        row.left_at = uow.now
+        row.email = None
     else:
         bring_to_end(row, row.valid_from, UNDO_REASON, uow.actor, now=uow.now)
 

@@ -36,7 +36,8 @@ def staff_dependencies(
     uow: UnitOfWork, stored_import: StoredImport, record: StaffRecord, rows: Mapping[Row, WrittenRow]
 ) -> list[Dependency]:
     """Return the dependencies under the names of the people and offices concerned."""
-    session, since = uow.session, stored_import.applied_at or uow.now
+    session = uow.session
+    since = stored_import.applied_at or uow.now
     added = [row for row, written in rows.items() if not written.before]
     terms = [row for row in added if isinstance(row, Holding)]
     uses = [

@@ -95,11 +95,20 @@ def read_office(typed_name: str, province: str) -> OfficeWords:
     other_province = _elsewhere(office or text, province)
     if not office or _bare(office, province) in _OF_PROVINCE:
         named_province = provinces()[other_province or province]
-        return OfficeWords(UnitKind.PROVINCE, f"จังหวัด{named_province.name_th}", "", part, other_province)
+        return OfficeWords(
+            kind=UnitKind.PROVINCE, name=f"จังหวัด{named_province.name_th}", key="", part=part, elsewhere=other_province
+        )
     kind = kind_of(office)
     name = _named(office, kind, province, typed=typed_name)
     district = _IN_DISTRICT.search(office) if kind is UnitKind.LOCAL else None
-    return OfficeWords(kind, name, key_of(name, province), part, other_province, district[1] if district else "")
+    return OfficeWords(
+        kind=kind,
+        name=name,
+        key=key_of(name, province),
+        part=part,
+        elsewhere=other_province,
+        district=district[1] if district else "",
+    )
 
 
 @lru_cache(maxsize=20_000)
@@ -175,7 +184,7 @@ def _named(office: str, kind: UnitKind | None, province: str, *, typed: str) -> 
 
 def province_named(texts: Iterable[str]) -> str | None:
     """Return the province that most of the office names with a province mention, or None without a majority."""
-    named = [{_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(in_full(tidy(text)))} for text in texts]
-    counted = Counter(province for match in named if len(match) == 1 for province in match)
+    mentions = [{_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(in_full(tidy(text)))} for text in texts]
+    counted = Counter(province for codes in mentions if len(codes) == 1 for province in codes)
     province, count = next(iter(counted.most_common(1)), ("", 0))
     return province if 2 * count > counted.total() else None

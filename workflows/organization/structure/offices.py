@@ -83,10 +83,13 @@ def add_office(
         raise OfficeExists(
             f"Expected an office that {province} has not, but {existing.code} is {name_th}.", unit=existing.code
         )
-    sector, owes_data = SECTORS[kind] if sector is None else sector, kind in OWING if owes_data is None else owes_data
+    sector = SECTORS[kind] if sector is None else sector
+    owes_data = kind in OWING if owes_data is None else owes_data
     # Reuse the office of an undone import, because a district needs its code.
     if existing is not None and existing.kind == kind:
-        existing.closed_at, existing.sector, existing.owes_data = None, sector, owes_data
+        existing.closed_at = None
+        existing.sector = sector
+        existing.owes_data = owes_data
         session.flush()
         return existing
     used_codes = set(session.scalars(select(Unit.code).where(Unit.parent == province)))

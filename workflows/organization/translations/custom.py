@@ -40,7 +40,8 @@ class TranslationChangesFormula(DomainError):
 
 def current_catalogue(session: Session) -> Catalogue:
     """Return all translations. The cache expires together with the cached names of units and roles."""
-    engine, generation = session.connection().engine, shared_names(session)
+    engine = session.connection().engine
+    generation = shared_names(session)
     cached = _cache.get(engine)
     if cached is not None and cached[0] is generation:
         return cached[1]

@@ -41,7 +41,8 @@ def ask() -> str | Response:
 
     The worker sends the email. The old password and all sessions stay valid until the link is used.
     """
-    typed_login, settings = request.form.get("login", ""), composition().settings
+    typed_login = request.form.get("login", "")
+    settings = composition().settings
     if not typed_login.strip() or not has_mail(settings) or settings.emergency_account:
         return _page()
     with reading() as read:

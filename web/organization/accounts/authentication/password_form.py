@@ -72,7 +72,8 @@ def own_words(session: Session, account: Account) -> frozenset[str]:
     person = session.get(Person, account.person_id)
     words = {account.login}
     if person is not None:
-        name, email = name_key(person.name), person.email or ""
+        name = name_key(person.name)
+        email = person.email or ""
         words |= {name.given, name.family, email, *re.split(r"[._+-]", email.partition("@")[0])}
     return frozenset(fold(word) for word in words if len(word) >= _SHORTEST_NAME)
 

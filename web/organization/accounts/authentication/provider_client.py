@@ -92,7 +92,8 @@ def lead_to(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = Fal
         ProviderSilent: The provider does not respond.
     """
     _described_now(provider)
-    client, redirect_uri = _client(provider), address_back(provider)
+    client = _client(provider)
+    redirect_uri = address_back(provider)
     authorization = client.create_authorization_url(redirect_uri, **(_AFRESH if afresh else {}))
     url: str = authorization.pop("url")
     for name in [name for name in session if name.startswith(_STATE)]:
@@ -162,7 +163,8 @@ def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
     names = (str(claims.get(name) or "") for name in ("email", "preferred_username", "name"))
     email = str(claims.get("email") or "")
     is_verified = claims.get("email_verified") in (True, "true")
-    authenticated_at, issued_at = claims.get("auth_time"), claims["iat"]
+    authenticated_at = claims.get("auth_time")
+    issued_at = claims["iat"]
     return Visitor(
         issuer=provider.issuer,
         subject=subject,

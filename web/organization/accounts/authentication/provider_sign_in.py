@@ -37,7 +37,10 @@ from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.accounts.security_log import note, warn
 
 blueprint = Blueprint("with_provider", __name__)
-SIGN_IN, BEGIN, TIE, CONFIRM = "sign_in", "begin", "tie", "confirm"
+SIGN_IN = "sign_in"
+BEGIN = "begin"
+TIE = "tie"
+CONFIRM = "confirm"
 """The purposes for which a user is sent to a provider.
 
 They are signing in, accepting a one-time link, linking a work account, and confirming the user's identity.
@@ -51,7 +54,8 @@ _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard 
 def start(key: str) -> Response:
     """Send the user to the provider. With the code of a one-time link, their work account will be linked."""
     provider = known(key)
-    next_url, code = own_page(request.form.get("next"), ""), request.form.get("code", "")
+    next_url = own_page(request.form.get("next"), "")
+    code = request.form.get("code", "")
     if not code:
         return lead(provider, {"for": SIGN_IN, "next": next_url})
     with reading() as read:
@@ -226,8 +230,11 @@ def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> R
     """Link a work account to the signed-in account, or accept it as confirmation of the user's identity."""
     if not current_user.is_authenticated or current_user.account_id != intent["account"]:
         return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
-    account_id, session_id, next_url = current_user.account_id, current_user.session_id, intent.get("next", "")
-    is_linking, settings = intent["for"] == TIE, composition().settings
+    account_id = current_user.account_id
+    session_id = current_user.session_id
+    next_url = intent.get("next", "")
+    is_linking = intent["for"] == TIE
+    settings = composition().settings
 
     def verify_and_renew(uow: UnitOfWork) -> str | None:
         if is_linking:

@@ -14,7 +14,9 @@ from web.core.config.providers import Provider
 from web.core.outbound.http_client import AddressForbidden, NoAnswer, ProxyUnsupported, request
 
 REMEMBERED: Final = dt.timedelta(seconds=20)
-_PATIENCE, _WHOLE_PATIENCE = 3.0, 4.0  # in seconds; short because a user is waiting
+# in seconds; short because a user is waiting
+_PATIENCE = 3.0
+_WHOLE_PATIENCE = 4.0
 _SEEN: Final = "saanphaen_providers_seen"
 
 

@@ -45,7 +45,8 @@ def show() -> str:
 @public
 def go_on() -> tuple[str, int] | Response:
     """Show whose password the link sets or, if a new password was submitted, set it and sign the person in."""
-    password, repeated = request.form.get("new_password"), request.form.get("again", "")
+    password = request.form.get("new_password")
+    repeated = request.form.get("again", "")
     with reading() as read:
         link, link_status = _link(read)
         if password is None or link is None or link_status is not Standing.OPEN:
@@ -55,7 +56,10 @@ def go_on() -> tuple[str, int] | Response:
             return _page(read, link, link_status, [])
         if errors := problems_of(password, repeated, own=own_words(read.session, account)):
             return _page(read, link, link_status, errors)
-        account_id, link_id, purpose, stored_hash = account.id, link.id, link.purpose, account.password_hash
+        account_id = account.id
+        link_id = link.id
+        purpose = link.purpose
+        stored_hash = account.password_hash
     if stored_hash and (problem := _problem_with_repeating(account_id, stored_hash, password)):
         with reading() as read:
             return _page(read, *_link(read), [FormError("new_password", problem)])
@@ -110,7 +114,8 @@ def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: l
     if link is None or standing is not Standing.OPEN:
         warn("link_refused", account=link.account_id if link is not None else None, reason=standing)
         return _code_page(standing, link), 422
-    account, settings = read.session.get_one(Account, link.account_id), composition().settings
+    account = read.session.get_one(Account, link.account_id)
+    settings = composition().settings
     login = names_of(read.session, [account], now=read.now)[account.id]
     page = render_template(
         "accounts/begin_password.html",

@@ -96,7 +96,8 @@ def sign_in_submit() -> tuple[str, int] | Response:
 
     The same queries and hashing happen whether the name is unknown, the account is closed or the password is wrong.
     """
-    typed_login, password = request.form.get("login", ""), request.form.get("password", "")
+    typed_login = request.form.get("login", "")
+    password = request.form.get("password", "")
     with reading() as read:
         account = find_account(read.session, typed_login, now=read.now)
         login = account.login if account is not None else service.clean_login(typed_login)
@@ -328,7 +329,8 @@ def _code_page(problem: str = "") -> str:
 
 def _sign_in_page(problem: str = "", next_url: str = "") -> str:
     groups: Sequence[DemoUnit] = ()
-    demo, settings = is_demo_visitor(), composition().settings
+    demo = is_demo_visitor()
+    settings = composition().settings
     if demo:
         with reading() as read:
             groups = directory().demo_people(read.session, read.now)

@@ -233,9 +233,8 @@ def _longest(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.timedelt
 
 def _taking(insert: Callable[..., Any]) -> Prepared:
     statement = insert(Throttle)
-    upsert = statement.on_conflict_do_update(
-        index_elements=["key"], set_={"key": statement.excluded.key}
-    )  # which locks it
+    # The update changes nothing, but it locks an existing row.
+    upsert = statement.on_conflict_do_update(index_elements=["key"], set_={"key": statement.excluded.key})
     return Prepared(upsert.returning(_ATTEMPTS, Throttle.at, Throttle.free_at))
 
 

@@ -92,7 +92,8 @@ def find_proof(session: Session, account_id: int, text: str, sealer: Sealer, now
     Raises:
         SealBroken: The secret was encrypted with another key. Recovery codes still work.
     """
-    code, factor = clean_code(text), find(session, account_id)
+    code = clean_code(text)
+    factor = find(session, account_id)
     if factor is None:
         return None
     if is_recovery_code(code):

@@ -115,7 +115,8 @@ def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, In
     email_by_person = {email.person_id: email for email in session.scalars(deliveries)}
     statuses = {}
     for person, account in persons.items():
-        link, email = links.get(account), email_by_person.get(person)
+        link = links.get(account)
+        email = email_by_person.get(person)
         is_for_link = link is not None and email is not None and email.created_at >= link.created_at
         statuses[person] = Invited(
             ends_at=link.ends_at if link is not None else None,
@@ -169,8 +170,10 @@ def send() -> str | Response:
     """Invite the ticked people or everybody in the list, either by email or with slips that are shown for printing."""
     if question := ask_about_address():
         return question
-    criteria, form = _asked(), request.form
-    everybody, by_mail = form.get("who") == "all", form.get("way") == "mail"
+    criteria = _asked()
+    form = request.form
+    everybody = form.get("who") == "all"
+    by_mail = form.get("way") == "mail"
     ticked = None if everybody else set(form.getlist("person")[:MOST_AT_ONCE])
     settings = composition().settings
 
@@ -224,7 +227,9 @@ def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips
     with reading() as read:
         positions = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
         languages = languages_of(read.session, [admission.person_id for admission in admitted])
-        groups, titles, slips = {group for person_positions in positions.values() for group in person_positions}, {}, []
+        groups = {group for person_positions in positions.values() for group in person_positions}
+        titles = {}
+        slips = []
         for admission in admitted:
             locale = languages[admission.person_id]
             with force_locale(locale):
@@ -293,6 +298,7 @@ def _page(read: Reading, asked: Asked) -> str:
 
 def _asked() -> Asked:
     area, office = (request.values.get(name, "")[:LONGEST_CODE] for name in ("area", "office"))
-    area = office if office and province_of(office) == area else area or NATION  # an office of the province before
+    # Ignore an office that is left over from a previously selected province.
+    area = office if office and province_of(office) == area else area or NATION
     person = request.args.get("person", "")[:LONGEST_CODE]
     return Asked(area, request.values.get("show") == "invited", page_number(), person)

@@ -52,7 +52,9 @@ def take_off() -> Response:
     """Unlink a work account, unless the user could no longer sign in without it."""
     submitted_id = request.form.get("identity", "")
     identity_id = int(submitted_id) if submitted_id.isdecimal() and int(submitted_id) <= LARGEST_ID else 0
-    account_id, session_id, settings = current_user.account_id, current_user.session_id, composition().settings
+    account_id = current_user.account_id
+    session_id = current_user.session_id
+    settings = composition().settings
 
     def unlink(uow: UnitOfWork) -> str | None:
         account = service.get_account(uow.session, account_id)

@@ -51,7 +51,8 @@ def change() -> tuple[str, int] | Response:
         return _password_page(errors), 422
     with computing():
         hashed = hash_password(new)
-    account_id, session_id = current_user.account_id, current_user.session_id
+    account_id = current_user.account_id
+    session_id = current_user.session_id
 
     def save_password(uow: UnitOfWork) -> str:
         account = service.get_account(uow.session, account_id)

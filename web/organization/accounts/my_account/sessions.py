@@ -39,7 +39,8 @@ REASONS: dict[EndReason, LazyString] = {
 @signed_in
 def show() -> str:
     """List the open sessions of this account, and the last ones that ended."""
-    settings, account_id = composition().settings, current_user.account_id
+    settings = composition().settings
+    account_id = current_user.account_id
     with reading() as read:
         ended = sessions.ended_sessions_of(read.session, account_id, now=read.now, settings=settings, limit=ENDED_SHOWN)
         return render_template(
@@ -55,8 +56,10 @@ def show() -> str:
 @confirmed
 def end() -> Response:
     """End one session of this account, or all others."""
-    submitted_id, ends_others = request.form.get("session", ""), request.form.get("which") == "others"
-    account_id, current_id = current_user.account_id, current_user.session_id
+    submitted_id = request.form.get("session", "")
+    ends_others = request.form.get("which") == "others"
+    account_id = current_user.account_id
+    current_id = current_user.session_id
 
     def end_selected(uow: UnitOfWork) -> int:
         if ends_others:

@@ -58,7 +58,8 @@ def set_up() -> str:
 @confirmed
 def set_up_submit() -> str | tuple[str, int] | Response:
     """Check the first code, enable two-factor authentication, and show the recovery codes once."""
-    account_id, session_id = current_user.account_id, current_user.session_id
+    account_id = current_user.account_id
+    session_id = current_user.session_id
     try:
         secret = present_sealer().unseal(request.form.get("secret", ""), purpose=_purpose())
     except SealBroken:
@@ -113,7 +114,8 @@ def turn_off() -> Response:
     if _is_needed():
         flash(_("Your position requires two-factor authentication. Set it up on another device instead."), "due")
         return redirect(url_for("own_factor.show"), code=303)
-    account_id, session_id = current_user.account_id, current_user.session_id
+    account_id = current_user.account_id
+    session_id = current_user.session_id
 
     def disable(uow: UnitOfWork) -> str:
         two_factor.remove(uow.session, account_id)
