@@ -32,46 +32,49 @@ _DAMAGED = ErrorText(
     _l("Ask the operator to restore the file from a backup."),
 )
 PDF_POLICY = "default-src 'none'; object-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'"
-"""For a PDF that the browser shows by itself: its viewer is an object in a page of the browser's own, so no sandbox."""
+"""The Content Security Policy for inline PDFs.
+
+It has no sandbox, because the browser embeds its viewer as an object.
+"""
 SAVED_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
-"""For what is saved: should a browser show it all the same, nothing of it runs."""
+"""The Content Security Policy for downloads. If a browser displays the file anyway, no code in it can run."""
 
 
 def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
-    """Return the bytes of a file and how many they are; None where they are not those that its hash names."""
+    """Return a stream of the file and its size, or None if the content does not match its hash."""
     if isinstance(file, PlanFile) and file.role in WRITTEN:
         try:
             with reading() as read:
-                written = sealing.bytes_of(read.session, file)
+                content = sealing.bytes_of(read.session, file)
         except SealBroken:
             return None
-        return io.BytesIO(written), len(written)
+        return io.BytesIO(content), len(content)
     store = composition().files
     return (store.open(file.sha256), file.size) if is_intact(store, file.sha256) else None
 
 
 def send_bytes(
-    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool
+    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, stream: BinaryIO, size: int, *, name: str, shown: bool
 ) -> AnyResponse:
-    """Answer such bytes under a name, whole or the part that is asked for."""
+    """Return a response that sends the file, or the requested byte range, under the given name."""
     media_type, sha256 = file.media_type, file.sha256
     suffix = KIND_OF_TYPE[media_type].ending if media_type in KIND_OF_TYPE else PurePath(name).suffix
-    answer = downloads.download(bytes_of, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=shown)
-    answer.set_etag(sha256)
-    answer.content_length = size
-    answer.headers["Content-Security-Policy"] = PDF_POLICY if shown else SAVED_POLICY
-    # A reader of PDF asks for pages out of order, and a line that broke goes on where it was.
+    response = downloads.download(stream, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=shown)
+    response.set_etag(sha256)
+    response.content_length = size
+    response.headers["Content-Security-Policy"] = PDF_POLICY if shown else SAVED_POLICY
+    # PDF viewers request pages out of order, and interrupted downloads resume where they stopped.
     try:
-        answer.make_conditional(request.environ, accept_ranges=True, complete_length=size)
+        response.make_conditional(request.environ, accept_ranges=True, complete_length=size)
     except RequestedRangeNotSatisfiable:
-        answer.close()
+        response.close()
         raise
-    if request.method == "HEAD" or answer.status_code == HTTPStatus.NOT_MODIFIED:
-        answer.close()  # nobody will read to its end what is not sent
-    return answer
+    if request.method == "HEAD" or response.status_code == HTTPStatus.NOT_MODIFIED:
+        response.close()  # No body is sent, so nothing else would finish reading the stream.
+    return response
 
 
 def not_as_hashed(sha256: str) -> AnyResponse:
-    """Answer the same of any bytes that are kept."""
+    """Log that a stored file does not match its hash, and return the error page."""
     log.error("stored_file_damaged", sha256=sha256)
     return error_page(HTTPStatus.CONFLICT, _DAMAGED)

@@ -22,20 +22,20 @@ _plain: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 
 def is_listed(search: Search, endpoint: str) -> bool:
-    """Tell whether the search already offers an endpoint as a page of the navigation."""
+    """Return whether the search already offers an endpoint as a page of the navigation."""
     return any(place.endpoint == endpoint and _words(place).rank(search) is not None for place in places())
 
 
 def _find_places(search: Search) -> list[tuple[Rank, Place]]:
     """Return the matching pages of the navigation that the user may open."""
-    found = []
+    ranked_places = []
     for place in places():
         if place.national_only and own_unit():
             continue
         rank = _words(place).rank(search)
         if rank is not None and opens(place.endpoint):
-            found.append((rank, place))
-    return found
+            ranked_places.append((rank, place))
+    return ranked_places
 
 
 @lru_cache(maxsize=512)
@@ -43,8 +43,8 @@ def _words(place: Place) -> PageWords:
     return page_words(place.endpoint, place.template, [place.label], place.about)
 
 
-def _describe_pages(_search: Search, found: Sequence[Place]) -> Iterator[Result]:
-    for place in found:
+def _describe_pages(_search: Search, matching_places: Sequence[Place]) -> Iterator[Result]:
+    for place in matching_places:
         yield Result(
             title=str(place.label), url=url_for(place.endpoint), icon=place.section.icon, context=[place.about]
         )
@@ -58,8 +58,8 @@ def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
             yield search.terms.rank(*(pages[slug].title for pages in guides if slug in pages)), page
 
 
-def _describe_help(_search: Search, found: Sequence[guide.Page]) -> Iterator[Result]:
-    for page in found:
+def _describe_help(_search: Search, help_pages: Sequence[guide.Page]) -> Iterator[Result]:
+    for page in help_pages:
         url = url_for("help.show", slug=page.slug)
         yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_plain(page.body)}")
 

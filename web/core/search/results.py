@@ -1,4 +1,4 @@
-"""Asks all sources, and groups and orders what they find."""
+"""Queries all search sources, then groups and orders their matches."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Match(NamedTuple):
     """A record that a source found."""
 
     rank: Rank
-    position: int  # within its source, so that the sources of a group take turns
+    position: int  # Index within its source, used to interleave a group's sources.
     source: Source[Any]
     record: object
 
@@ -58,27 +58,28 @@ def find_groups(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Se
     return search, groups
 
 
-def _best_reading(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
-    """Search for a text. If that finds nothing, or only help pages, try other readings of it."""
-    typed = typed[:MAX_LENGTH]
+def _best_reading(read: Reading, query: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
+    """Search for a text. If that finds nothing, or only help pages, try rewritten queries."""
+    query = query[:MAX_LENGTH]
     keys = [only] if only else list(GROUPS)
-    search = Search(read, significant_terms(typed), limit + 1, current_app.extensions.get(_TRANSLATE))
+    search = Search(read, significant_terms(query), limit + 1, current_app.extensions.get(_TRANSLATE))
     groups = _groups(search, keys, limit) if search.terms.is_searchable else []
     if _is_answer(groups):
         return search, groups
     tried = {search.terms.words}
-    for terms in alternatives(typed):
+    for terms in alternatives(query):
         if terms.words in tried or not terms.long_words:
             continue
         tried.add(terms.words)
         retry = replace(search, terms=terms)
-        found = _groups(retry, keys, limit)
-        if _is_answer(found) or (found and not groups):
-            return retry, found
+        retry_groups = _groups(retry, keys, limit)
+        if _is_answer(retry_groups) or (retry_groups and not groups):
+            return retry, retry_groups
     return search, groups
 
 
 def _is_answer(groups: Sequence[Group]) -> bool:
+    """Return whether there is a match outside the help, or in the title of a help page."""
     return any(group.key != "help" or group.matches[0].rank <= Rank.TITLE for group in groups)
 
 
@@ -95,14 +96,16 @@ def describe(search: Search, matches: Sequence[Match]) -> list[Result]:
 
 
 def _groups(search: Search, keys: Iterable[str], limit: int) -> list[Group]:
-    found: dict[str, list[Match]] = {key: [] for key in keys}
+    matches_by_group: dict[str, list[Match]] = {key: [] for key in keys}
     for source in current_app.extensions[_SOURCES]:
-        if source.group in found:
+        if source.group in matches_by_group:
             records = enumerate(sorted(source.find(search), key=itemgetter(0)))
-            found[source.group] += (Match(rank, position, source, record) for position, (rank, record) in records)
+            matches_by_group[source.group] += (
+                Match(rank, position, source, record) for position, (rank, record) in records
+            )
     groups = (
         Group(key, sorted(matches, key=itemgetter(0, 1))[:limit], len(matches) > limit)
-        for key, matches in found.items()
+        for key, matches in matches_by_group.items()
         if matches
     )
     return sorted(groups, key=lambda group: group.matches[0].rank)

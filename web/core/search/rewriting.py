@@ -1,4 +1,4 @@
-"""Reads a search, and offers other readings if it finds nothing."""
+"""Parses a search query and rewrites it for further attempts if it finds nothing."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _ACRONYMS: Final = {"gpp": "ผลิตภัณฑ์ จังหวัด"}
 
 
 def significant_terms(typed: str) -> Terms:
-    """Return the words of a search without small words such as "and", unless it has no others."""
+    """Return the words of a query without stop words such as "and", unless it has no others."""
     terms = Terms.parse(typed)
     shorter = replace(terms, words=tuple(word for word in terms.words if word not in _SMALL_WORDS))
     return shorter if shorter.is_searchable else terms
@@ -37,7 +37,7 @@ def alternatives(typed: str) -> Iterator[Terms]:
         yield Terms.parse(in_other_layout(typed))
 
 
-def _with_spaces(run: re.Match[str]) -> str:
+def _with_spaces(thai_match: re.Match[str]) -> str:
     """Split Thai into words. A leftover letter suggests a name or a typing error, which stays whole."""
-    words = words_of(run[0])
-    return " ".join(words) if min(map(len, words)) > 1 else run[0]
+    words = words_of(thai_match[0])
+    return " ".join(words) if min(map(len, words)) > 1 else thai_match[0]

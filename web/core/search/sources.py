@@ -1,4 +1,4 @@
-"""The form in which an area declares what the search finds, and how a result looks."""
+"""The types with which an area declares its searchable records and describes the results."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class Search:
     _shared: dict[object, Any] = field(default_factory=dict)
 
     def shared(self, load: Callable[[Search], T]) -> T:
-        """Return something that several sources need whatever the words are, and load it once per request."""
+        """Return data that several sources need regardless of the query, loading it once per request."""
         return self._once(load, load)
 
     def shared_matches(self, find: Callable[[Search], T]) -> T:
@@ -66,10 +66,10 @@ class Result:
     title: str
     url: str  # empty if the user has no page for the record
     icon: str
-    context: Sequence[object] = ()  # what it is and where it belongs
+    context: Sequence[object] = ()  # The kind of record and where it belongs.
     status: object = ""
     tone: str = ""  # the colour of the status: late, due, done or brand
-    text: str = ""  # the excerpt comes from it
+    text: str = ""  # The text from which the excerpt is taken.
     facts: Sequence[tuple[object, object]] = ()  # labels and values for the preview
 
 

@@ -1,4 +1,4 @@
-"""Finds the pages, settings and forms that lie beyond the navigation.
+"""Finds the pages, settings and forms that the navigation does not list.
 
 The access table supplies each page's title and the roles that are offered it. The page still checks access itself.
 """
@@ -37,11 +37,11 @@ class Subpage:
     """A page, or a part of one, that the search offers."""
 
     endpoint: str
-    keywords: str = ""  # other words for it, in English and Thai
+    keywords: str = ""  # Synonyms for the page, in English and Thai.
     title: LazyString | None = None  # replaces the title from the access table
     arguments: Mapping[str, Any] = field(default_factory=dict)  # a tab or an anchor
     names: tuple[LazyString | str, ...] = ()  # other titles, such as the label of its tab
-    template: str = ""  # its headings are searched
+    template: str = ""  # The template whose headings are searched.
 
 
 class Target(NamedTuple):
@@ -99,7 +99,7 @@ def _words(page: Subpage) -> PageWords:
     return page_words(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
 
 
-def _describe(_search: Search, found: Sequence[Found]) -> Iterator[Result]:
-    for page, target in found:
+def _describe(_search: Search, matches: Sequence[Found]) -> Iterator[Result]:
+    for page, target in matches:
         url = url_for(page.endpoint, **target.arguments, **page.arguments)
         yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name])

@@ -19,7 +19,7 @@ from workflows.core.search.terms import MAX_LENGTH, corrected
 blueprint = Blueprint("search", __name__)
 
 _SHOWN: Final = 3  # results of each group in the overview
-_SHOWN_IN_ALL: Final = 10  # a few groups share this many
+_SHOWN_IN_ALL: Final = 10  # Divided among the groups when there are only a few.
 _COUNTED: Final = 20
 _PAGE_SIZE: Final = 25
 _USUAL_BACKLOG: Final = 100
@@ -30,23 +30,26 @@ _PARTS: Final = {"dialog": "search/_dialog.html", "results": "search/_results.ht
 @signed_in
 def index() -> str:
     """Show the best results of every group, or one page of a single group."""
-    typed = request.args.get("q", "").strip()
-    only = request.args["group"] if request.args.get("group") in GROUPS else ""
-    as_typed = significant_terms(typed)
+    query = request.args.get("q", "").strip()
+    selected_group = request.args["group"] if request.args.get("group") in GROUPS else ""
+    original_terms = significant_terms(query)
     with reading() as read:
-        search, groups = find_groups(read, typed, only=only, limit=MAX_RESULTS if only else _COUNTED)
+        search, groups = find_groups(
+            read, query, only=selected_group, limit=MAX_RESULTS if selected_group else _COUNTED
+        )
         total = sum(len(group.matches) for group in groups)
-        page = offset_page("page", total, size=_PAGE_SIZE) if only else None
-        shown = max(_SHOWN, _SHOWN_IN_ALL // (len(groups) or 1))
+        page = offset_page("page", total, size=_PAGE_SIZE) if selected_group else None
+        results_per_group = max(_SHOWN, _SHOWN_IN_ALL // (len(groups) or 1))
         sections = [
-            (group, describe(search, page.slice(group.matches) if page else group.matches[:shown])) for group in groups
+            (group, describe(search, page.slice(group.matches) if page else group.matches[:results_per_group]))
+            for group in groups
         ]
         return render_template(
             _PARTS.get(request.args.get("part", ""), "search/index.html"),
-            query=corrected(typed[:MAX_LENGTH]),
+            query=corrected(query[:MAX_LENGTH]),
             terms=search.terms,
-            is_cut=as_typed.is_cut,
-            is_rewritten=search.terms.words != as_typed.words,
+            is_cut=original_terms.is_cut,
+            is_rewritten=search.terms.words != original_terms.words,
             sections=sections,
             total=total,
             has_more=any(group.has_more for group in groups),

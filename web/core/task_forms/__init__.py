@@ -1,4 +1,4 @@
-"""Task forms: the stored form-js schema, read, shown as accessible HTML, and checked on the server."""
+"""Parses stored form-js schemas, renders them as accessible HTML and validates answers on the server."""
 
 from __future__ import annotations
 

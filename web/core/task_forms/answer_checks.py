@@ -1,4 +1,4 @@
-"""All that is asked about one answer, or refused: the limits of a date, the form's conditions, a day off."""
+"""Checks an answer against date limits, the form's conditions and the holiday calendar."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from web.core.text.formatting import long_date
 
 @dataclass(frozen=True, slots=True)
 class Doubter:
-    """Looks at the answers of one form."""
+    """Finds the answers of one form that must be rejected or confirmed by the user."""
 
     schema: FormSchema
     evaluate: Evaluate
@@ -26,25 +26,32 @@ class Doubter:
     days: Days
 
     def about(self, node: Node, value: object, scope: Mapping[str, object]) -> Doubt | None:
-        """Return the first refusal of an answer; else all that is asked about it, as one question."""
-        entry, found = node.field, []
-        day = day_in(value) if entry.limits or entry.tells_day_off else None
+        """Return the first issue that rejects an answer, or else all its warnings combined into one."""
+        form_field, issues = node.field, []
+        day = day_in(value) if form_field.limits or form_field.tells_day_off else None
         if day is not None:
-            limits = {replace(one, say=self.say(one.say, scope)): self._day(one.day, scope) for one in entry.limits}
-            found += list(beyond_limits(limits, node.id, day, label=entry.label))[:1]
-        if own := doubt_about(entry.checks, node.id, value, scope, evaluate=self.evaluate, say=self.say):
-            found.append(own)
-        found += questions_about(entry.key, node.id, scope)
-        if refusal := next((one for one in found if one.refuses), None):
+            limits = {
+                replace(limit, say=self.say(limit.say, scope)): self._day(limit.day, scope)
+                for limit in form_field.limits
+            }
+            issues += list(beyond_limits(limits, node.id, day, label=form_field.label))[:1]
+        if condition_issue := doubt_about(
+            form_field.checks, node.id, value, scope, evaluate=self.evaluate, say=self.say
+        ):
+            issues.append(condition_issue)
+        issues += questions_about(form_field.key, node.id, scope)
+        if refusal := next((issue for issue in issues if issue.refuses), None):
             return refusal
-        if day is not None and entry.tells_day_off and (name := self.days.off(day)):
-            found.append(about_day_off(node.id, day, name))
-        if not found:
+        if day is not None and form_field.tells_day_off and (holiday_name := self.days.off(day)):
+            issues.append(about_day_off(node.id, day, holiday_name))
+        if not issues:
             return None
-        return Doubt(" ".join(one.message for one in found), refuses=False, mark="".join(one.mark for one in found))
+        return Doubt(
+            " ".join(issue.message for issue in issues), refuses=False, mark="".join(issue.mark for issue in issues)
+        )
 
     def _day(self, name: str, scope: Mapping[str, object]) -> KnownDay | None:
-        """Return the day from which a limit counts; one that is not known limits nothing."""
+        """Return the day from which a limit is counted. If it is unknown (None), the limit does not apply."""
         if name == TODAY:
             return KnownDay(self.today, _("today"))
         if not name.startswith("="):
@@ -52,6 +59,6 @@ class Doubter:
         day = day_in(self.evaluate(name[1:], scope))
         if day is None:
             return None
-        fields = (one for entry in self.schema.walk() for one in (entry, *entry.children))
-        label = next((one.label for one in fields if one.key == name[1:].strip(" `")), "")
+        fields = (form_field for parent in self.schema.walk() for form_field in (parent, *parent.children))
+        label = next((form_field.label for form_field in fields if form_field.key == name[1:].strip(" `")), "")
         return KnownDay(day, f"“{label}”" if label else long_date(day))

@@ -1,4 +1,4 @@
-"""A form with what the process knows and what a person typed: what to show, what is wrong, what to hand over."""
+"""Binds a form to process variables and user input to produce its controls, errors and submitted values."""
 
 from __future__ import annotations
 
@@ -31,14 +31,14 @@ from web.core.task_forms.widgets import WidgetFinder, Widgets, WidgetState
 from workflows.organization.translations.sources import option_texts
 
 References = Callable[[str], Sequence[Option]]
-"""Answers the choices of a kind of record, e.g. the editions of the plan that the task is about."""
+"""Returns the options for a kind of record, such as the editions of the task's plan."""
 
-BLANK = "__row__"  # stands for the row id in a row that the browser copies
+BLANK = "__row__"  # Placeholder for the row ID in the template row that the browser copies.
 
 
 @dataclass(slots=True)
 class _Reading:
-    """One pass over what was typed: values by place, what is wrong and what is hidden by node."""
+    """The result of parsing the input once, with values by field key and errors and visibility by node ID."""
 
     tree: Tree
     variables: Mapping[str, object]
@@ -51,7 +51,7 @@ class _Reading:
     filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
     widgets: Mapping[str, WidgetState] = dataclasses.field(default_factory=dict)
     options: dict[int, tuple[Option, ...]] = dataclasses.field(default_factory=dict)
-    asked: frozenset[str] = frozenset()  # whose answers may be right
+    asked: frozenset[str] = frozenset()  # IDs of the nodes whose answers the user must confirm.
     nearest: Mapping[str, dt.date | None] = dataclasses.field(default_factory=dict)
 
 
@@ -78,25 +78,27 @@ class TaskForm:
         self._records = records or {}
 
     def keep_declared(self, typed: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
-        """Return only what belongs to fields of this form, as it was typed."""
-        known = self.schema.names
-        lists = tuple(f"{e.name}:" for e in self.schema.walk() if e.type is FieldType.LIST)
-        lists += self._widgets.prefixes
+        """Return the raw inputs that belong to fields of this form and are not empty."""
+        declared_names = self.schema.names
+        prefixes = tuple(
+            f"{form_field.name}:" for form_field in self.schema.walk() if form_field.type is FieldType.LIST
+        )
+        prefixes += self._widgets.prefixes
         return {
             name: list(values)
             for name, values in typed.items()
-            if (name in known or (lists and name.startswith(lists))) and any(values)
+            if (name in declared_names or (prefixes and name.startswith(prefixes))) and any(values)
         }
 
     def written_keys(self) -> set[str]:
-        """Return the names of the fields that are filled in, not only shown."""
-        return {entry.key for entry in self.schema.walk() if entry.has_value and not entry.shown}
+        """Return the keys of the fields that take input, excluding display-only fields."""
+        return {form_field.key for form_field in self.schema.walk() if form_field.has_value and not form_field.shown}
 
     def without_decision(self, variables: Mapping[str, object]) -> Mapping[str, object]:
-        """Return variables without the outcome and reason of an earlier step: whoever decides says their own."""
+        """Return the variables without an earlier step's outcome and reason, so that the user decides afresh."""
         outcome = self.schema.outcome
-        said = {outcome.key, outcome.reason_key} if outcome else set()
-        return {name: value for name, value in variables.items() if name not in said}
+        decision_keys = {outcome.key, outcome.reason_key} if outcome else set()
+        return {name: value for name, value in variables.items() if name not in decision_keys}
 
     def open(
         self,
@@ -106,73 +108,89 @@ class TaskForm:
         chosen: Mapping[str, str] | None = None,
         proposed: Mapping[str, str] | None = None,
     ) -> BoundForm:
-        """Show the form with what was typed before, else with what the process knows, else with defaults; no errors.
+        """Return the form without errors, filled from earlier input, else from variables, else from defaults.
 
-        `chosen` names records by kind that are chosen from now on: the edition that has just been uploaded; `proposed`
-        those that stand there while nobody has chosen another.
+        `chosen` maps a kind of record to the record that must be selected, such as a newly uploaded edition. The
+        records in `proposed` are selected only if the user has not selected another.
         """
-        free = {entry.reference for entry in self.schema.walk() if entry.reference and entry.name not in (typed or {})}
-        chosen = {kind: record for kind, record in (proposed or {}).items() if kind in free} | dict(chosen or {})
-        fields = [entry for entry in self.schema.walk() if chosen and entry.reference in chosen]
+        unanswered_kinds = {
+            form_field.reference
+            for form_field in self.schema.walk()
+            if form_field.reference and form_field.name not in (typed or {})
+        }
+        chosen = {kind: record for kind, record in (proposed or {}).items() if kind in unanswered_kinds} | dict(
+            chosen or {}
+        )
+        fields = [form_field for form_field in self.schema.walk() if chosen and form_field.reference in chosen]
         if chosen and fields:
-            known = self._read(variables, typed).shown
-            typed = {**known, **{entry.name: [chosen[entry.reference]] for entry in fields}}
-        reading = self._read(variables, typed)
-        return BoundForm(self.schema, self._controls(reading, {}))
+            current_inputs = self._read(variables, typed).shown
+            typed = {**current_inputs, **{form_field.name: [chosen[form_field.reference]] for form_field in fields}}
+        form_state = self._read(variables, typed)
+        return BoundForm(self.schema, self._controls(form_state, {}))
 
     def answered(self, variables: Mapping[str, object], typed: Raw | None = None) -> BoundForm:
-        """Show the form of a task that is over: the variables hold its answers, `typed` what came too late."""
+        """Return the form of a finished task.
+
+        `variables` holds its answers, and `typed` any input that came too late.
+        """
         return BoundForm(self.schema, self._controls(self._read(variables, typed, answered=True), {}))
 
     def values_so_far(self, variables: Mapping[str, object], typed: Raw | None) -> dict[str, object]:
-        """Return what can be read of a form that is not sent yet; nothing is checked."""
+        """Return the values that can be parsed from an unsubmitted form, without validating it."""
         return self._visible_values(self._read(variables, typed))
 
     def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
-        """Check what was typed; the result has errors, or the values of all visible fields."""
-        kept = self.keep_declared(typed)
-        reading = self._read(variables, kept)
-        sent, filled = fill_in(reading.tree, kept, lambda entry: self._options(entry, reading))
-        sent, for_all = set_for_all(reading.tree, sent, lambda entry: self._options(entry, reading))
-        sent, together = answer_several(reading.tree, sent)
-        sent, marked = mark_all(reading.tree, sent)
-        if filled := marked | filled | for_all | together:
-            reading = self._read(variables, sent)
-            reading.filled = {id_: told for id_, told in filled.items() if told.is_done}
-            return self._with_errors(reading, {id_: told.message for id_, told in filled.items()})
-        for id_, state in reading.widgets.items():
-            state.widget.submit(state, typed)
-            reading.shown = {**reading.shown, **state.inputs}
-            if state.notice:
-                return self._with_errors(reading, {id_: state.notice})
-            if state.value is not None and id_ not in reading.hidden:
-                reading.values[state.widget.key] = state.value
-        outcome = self._outcome(reading)
-        wrong = {id_: message for id_, message in reading.wrong.items() if id_ not in reading.hidden}
-        for node in reading.tree.walk():
-            if node.id in reading.hidden or node.id in wrong or node.row or not node.field.has_value:
+        """Validate the input and return a form with either errors or the values of all visible fields."""
+        declared_inputs = self.keep_declared(typed)
+        form_state = self._read(variables, declared_inputs)
+        inputs, bulk_results = fill_in(
+            form_state.tree, declared_inputs, lambda form_field: self._options(form_field, form_state)
+        )
+        inputs, outcome_results = set_for_all(
+            form_state.tree, inputs, lambda form_field: self._options(form_field, form_state)
+        )
+        inputs, common_answer_results = answer_several(form_state.tree, inputs)
+        inputs, mark_all_results = mark_all(form_state.tree, inputs)
+        # After a bulk entry, the form is shown again for review instead of being submitted.
+        if bulk_results := mark_all_results | bulk_results | outcome_results | common_answer_results:
+            form_state = self._read(variables, inputs)
+            form_state.filled = {node_id: result for node_id, result in bulk_results.items() if result.is_done}
+            return self._with_errors(form_state, {node_id: result.message for node_id, result in bulk_results.items()})
+        for node_id, widget_state in form_state.widgets.items():
+            widget_state.widget.submit(widget_state, typed)
+            form_state.shown = {**form_state.shown, **widget_state.inputs}
+            if widget_state.notice:
+                return self._with_errors(form_state, {node_id: widget_state.notice})
+            if widget_state.value is not None and node_id not in form_state.hidden:
+                form_state.values[widget_state.widget.key] = widget_state.value
+        outcome = self._outcome(form_state)
+        errors = {node_id: message for node_id, message in form_state.wrong.items() if node_id not in form_state.hidden}
+        for node in form_state.tree.walk():
+            if node.id in form_state.hidden or node.id in errors or node.row or not node.field.has_value:
                 continue
-            if self._is_missing(node, reading, outcome) and not self._in_empty_row(node, reading):
-                wrong[node.id] = missing_message(node.field)
-        searched = {id_ for id_, lookup in reading.lookups.items() if lookup.searched} - reading.hidden
+            if self._is_missing(node, form_state, outcome) and not self._in_empty_row(node, form_state):
+                errors[node.id] = missing_message(node.field)
+        searched = {node_id for node_id, lookup in form_state.lookups.items() if lookup.searched} - form_state.hidden
         if searched:
-            found = {id_: message for id_, message in wrong.items() if id_ in searched}
-            return self._with_errors(reading, found, searched=True)
-        doubts = {id_: doubt for id_, doubt in self._doubts(reading) if id_ not in wrong}
-        asked = to_confirm(doubts.values(), confirmed(typed))
-        told = {id_: doubt.message for id_, doubt in doubts.items() if doubt.refuses or asked}
-        reading.asked = frozenset(id_ for id_ in told if not doubts[id_].refuses)
-        reading.nearest = {id_: doubt.nearest for id_, doubt in doubts.items()}
-        bound = self._with_errors(reading, wrong | told)
-        bound.outcome, bound.to_confirm = outcome, asked
-        bound.confirmed = " ".join(sorted(confirmed(typed) & {doubt.mark for doubt in doubts.values()}))
+            search_errors = {node_id: message for node_id, message in errors.items() if node_id in searched}
+            return self._with_errors(form_state, search_errors, searched=True)
+        issues = {node_id: issue for node_id, issue in self._doubts(form_state) if node_id not in errors}
+        confirmation_marks = to_confirm(issues.values(), confirmed(typed))
+        issue_messages = {
+            node_id: issue.message for node_id, issue in issues.items() if issue.refuses or confirmation_marks
+        }
+        form_state.asked = frozenset(node_id for node_id in issue_messages if not issues[node_id].refuses)
+        form_state.nearest = {node_id: issue.nearest for node_id, issue in issues.items()}
+        bound = self._with_errors(form_state, errors | issue_messages)
+        bound.outcome, bound.to_confirm = outcome, confirmation_marks
+        bound.confirmed = " ".join(sorted(confirmed(typed) & {issue.mark for issue in issues.values()}))
         if not bound.errors:
-            bound.values = self._visible_values(reading)
+            bound.values = self._visible_values(form_state)
         return bound
 
-    def _with_errors(self, reading: _Reading, wrong: Mapping[str, str], *, searched: bool = False) -> BoundForm:
-        bound = BoundForm(self.schema, self._controls(reading, wrong), typed=reading.shown)
-        if not wrong:
+    def _with_errors(self, form_state: _Reading, errors: Mapping[str, str], *, searched: bool = False) -> BoundForm:
+        bound = BoundForm(self.schema, self._controls(form_state, errors), typed=form_state.shown)
+        if not errors:
             return bound
         bound.errors = tuple(
             FormError(
@@ -192,198 +210,223 @@ class TaskForm:
         )
         return bound
 
-    def _doubts(self, reading: _Reading) -> Iterator[tuple[str, Doubt]]:
-        """Yield the answers about which the form asks, or which it refuses, by node."""
-        yield from ((id_, one.doubt) for id_, one in reading.widgets.items() if one.doubt and id_ not in reading.hidden)
-        yield from naming_people(reading.tree, reading.by_node, reading.variables)
-        yield from said_twice(reading.tree, reading.by_node, reading.variables)
-        for node, scope in reading.tree.in_scope(reading.by_node, {**reading.variables, **reading.values}):
-            value = reading.by_node.get(node.id)
-            if node.row or value is None or node.id in reading.hidden:
+    def _doubts(self, form_state: _Reading) -> Iterator[tuple[str, Doubt]]:
+        """Yield the node ID and issue of each answer that is rejected or needs confirmation."""
+        yield from (
+            (node_id, widget_state.doubt)
+            for node_id, widget_state in form_state.widgets.items()
+            if widget_state.doubt and node_id not in form_state.hidden
+        )
+        yield from naming_people(form_state.tree, form_state.by_node, form_state.variables)
+        yield from said_twice(form_state.tree, form_state.by_node, form_state.variables)
+        for node, scope in form_state.tree.in_scope(form_state.by_node, {**form_state.variables, **form_state.values}):
+            value = form_state.by_node.get(node.id)
+            if node.row or value is None or node.id in form_state.hidden:
                 continue
-            if (doubt := self._doubter.about(node, value, scope)) is not None:
-                yield node.id, doubt
+            if (issue := self._doubter.about(node, value, scope)) is not None:
+                yield node.id, issue
 
     def _read(self, variables: Mapping[str, object], typed: Raw | None, *, answered: bool = False) -> _Reading:
         tree = Tree(self.schema, evaluate=self._evaluate, variables=variables, typed=typed, answered=answered)
-        reading = _Reading(tree, variables, tree.known() if typed is None else typed)
-        reading.widgets = self._widgets.states(typed, variables if answered else None)
+        form_state = _Reading(tree, variables, tree.known() if typed is None else typed)
+        form_state.widgets = self._widgets.states(typed, variables if answered else None)
         for node in tree.nodes:
-            self._read_node(node, reading, reading.values)
-        reading.hidden = self._hidden(reading)
-        return reading
+            self._read_node(node, form_state, form_state.values)
+        form_state.hidden = self._hidden(form_state)
+        return form_state
 
-    def _read_node(self, node: Node, reading: _Reading, into: dict[str, object]) -> None:
-        entry = node.field
+    def _read_node(self, node: Node, form_state: _Reading, values: dict[str, object]) -> None:
+        """Parse a node and its children into `values`, and record any errors in the form state."""
+        form_field = node.field
         if node.row:
-            row = {key: node.base.get(key) for key in entry.keep}
+            row = {key: node.base.get(key) for key in form_field.keep}
             for child in node.children:
                 if child.field.shown:
                     row[child.field.key] = node.base.get(child.field.key)
                 else:
-                    self._read_node(child, reading, row)
-            reading.by_node[node.id] = row
+                    self._read_node(child, form_state, row)
+            form_state.by_node[node.id] = row
             return
-        if entry.type is FieldType.LIST:
+        if form_field.type is FieldType.LIST:
             for child in node.children:
-                self._read_node(child, reading, into)
-            rows = [reading.by_node[child.id] for child in node.children if not self._is_empty_row(child, reading)]
-            into[entry.key] = reading.by_node[node.id] = rows
-            if not entry.fixed_rows and len(node.children) > MAX_ROWS:
-                reading.wrong[node.id] = too_many_rows(entry, len(reading.shown.get(f"{entry.name}:row", ())))
+                self._read_node(child, form_state, values)
+            rows = [
+                form_state.by_node[child.id] for child in node.children if not self._is_empty_row(child, form_state)
+            ]
+            values[form_field.key] = form_state.by_node[node.id] = rows
+            if not form_field.fixed_rows and len(node.children) > MAX_ROWS:
+                form_state.wrong[node.id] = too_many_rows(
+                    form_field, len(form_state.shown.get(f"{form_field.name}:row", ()))
+                )
             return
-        if entry.has_value:
+        if form_field.has_value:
             try:
-                into[entry.key] = reading.by_node[node.id] = self._value(node, reading)
+                values[form_field.key] = form_state.by_node[node.id] = self._value(node, form_state)
             except Wrong as error:
-                reading.wrong[node.id] = str(error)
+                form_state.wrong[node.id] = str(error)
         for child in node.children:
-            self._read_node(child, reading, into)
+            self._read_node(child, form_state, values)
 
-    def _value(self, node: Node, reading: _Reading) -> object:
-        entry = node.field
-        if entry.type is FieldType.SEARCH and entry.search in self._records:
-            lookup = reading.lookups[node.id] = look_up(
-                self._records[entry.search], entry.name, reading.shown, label=entry.label
+    def _value(self, node: Node, form_state: _Reading) -> object:
+        form_field = node.field
+        if form_field.type is FieldType.SEARCH and form_field.search in self._records:
+            lookup = form_state.lookups[node.id] = look_up(
+                self._records[form_field.search], form_field.name, form_state.shown, label=form_field.label
             )
             return lookup.value
-        return read_value(entry, reading.shown, self._options(entry, reading))
+        return read_value(form_field, form_state.shown, self._options(form_field, form_state))
 
-    def _is_empty_row(self, row: Node, reading: _Reading) -> bool:
-        """Tell whether nothing was typed into a row that can be dropped."""
+    def _is_empty_row(self, row: Node, form_state: _Reading) -> bool:
+        """Return whether the row is a new, optional row in which nothing was entered."""
         if row.base or row.field.fixed_rows:
             return False
         names = {name for child in row.children for name in child.field.names()}
-        return not any("".join(reading.shown.get(name, ())).strip() for name in names)
+        return not any("".join(form_state.shown.get(name, ())).strip() for name in names)
 
-    def _in_empty_row(self, node: Node, reading: _Reading) -> bool:
+    def _in_empty_row(self, node: Node, form_state: _Reading) -> bool:
         if not node.field.scope:
             return False
-        row = reading.tree.row_of(node)
-        return row is not None and self._is_empty_row(row, reading)
+        row = form_state.tree.row_of(node)
+        return row is not None and self._is_empty_row(row, form_state)
 
-    def _visible_values(self, reading: _Reading) -> dict[str, object]:
-        gone: set[str] = set()
-        for node in reading.tree.walk():
-            if node.id in reading.hidden and node.field.has_value and not node.row:
+    def _visible_values(self, form_state: _Reading) -> dict[str, object]:
+        hidden_keys: set[str] = set()
+        for node in form_state.tree.walk():
+            if node.id in form_state.hidden and node.field.has_value and not node.row:
                 if node.field.scope:
-                    self._drop_from_row(node, reading)
+                    self._drop_from_row(node, form_state)
                 else:
-                    gone.add(node.field.key)
-        return {key: value for key, value in reading.values.items() if key not in gone}
+                    hidden_keys.add(node.field.key)
+        return {key: value for key, value in form_state.values.items() if key not in hidden_keys}
 
-    def _drop_from_row(self, node: Node, reading: _Reading) -> None:
-        parent = reading.tree.row_of(node)
-        row = reading.by_node[parent.id] if parent else None
+    def _drop_from_row(self, node: Node, form_state: _Reading) -> None:
+        parent = form_state.tree.row_of(node)
+        row = form_state.by_node[parent.id] if parent else None
         if isinstance(row, dict):
             row.pop(node.field.key, None)
 
-    def _hidden(self, reading: _Reading) -> frozenset[str]:
-        """Return the nodes that are hidden; a hidden field's value counts as none for the others' conditions."""
-        scope: Mapping[str, object] = {**reading.variables, **reading.values}
+    def _hidden(self, form_state: _Reading) -> frozenset[str]:
+        """Return the IDs of the hidden nodes. A hidden field counts as null in the conditions of other fields."""
+        scope: Mapping[str, object] = {**form_state.variables, **form_state.values}
         hidden: frozenset[str] = frozenset()
         for _round in range(8):
-            now = frozenset(self._hidden_of(reading.tree.nodes, scope, reading, within=False))
-            if now == hidden:
+            next_hidden = frozenset(self._hidden_of(form_state.tree.nodes, scope, form_state, within=False))
+            if next_hidden == hidden:
                 break
-            hidden = now
-            gone = [
-                n.field.key for n in reading.tree.walk() if n.id in hidden and n.field.has_value and not n.field.scope
+            hidden = next_hidden
+            hidden_keys = [
+                node.field.key
+                for node in form_state.tree.walk()
+                if node.id in hidden and node.field.has_value and not node.field.scope
             ]
-            scope = {**scope, **dict.fromkeys(gone)}
+            scope = {**scope, **dict.fromkeys(hidden_keys)}
         return hidden
 
     def _hidden_of(
-        self, nodes: tuple[Node, ...], scope: Mapping[str, object], reading: _Reading, *, within: bool
+        self, nodes: tuple[Node, ...], scope: Mapping[str, object], form_state: _Reading, *, within: bool
     ) -> Iterator[str]:
         for node in nodes:
             rule = "" if node.row else node.field.hide.removeprefix("=")
-            hides = within or (bool(rule) and self._evaluate(rule, scope) is True)
-            if hides:
+            is_hidden = within or (bool(rule) and self._evaluate(rule, scope) is True)
+            if is_hidden:
                 yield node.id
-            row = reading.by_node.get(node.id) if node.row else None
-            inner = {**scope, **row} if isinstance(row, dict) else scope
-            yield from self._hidden_of(node.children, inner, reading, within=hides)
+            row = form_state.by_node.get(node.id) if node.row else None
+            child_scope = {**scope, **row} if isinstance(row, dict) else scope
+            yield from self._hidden_of(node.children, child_scope, form_state, within=is_hidden)
 
-    def _outcome(self, reading: _Reading) -> Option | None:
-        entry = self.schema.outcome
-        if entry is None:
+    def _outcome(self, form_state: _Reading) -> Option | None:
+        form_field = self.schema.outcome
+        if form_field is None:
             return None
-        options = self._options(entry, reading)
-        return next((option for option in options if option.value == reading.values.get(entry.key)), None)
+        options = self._options(form_field, form_state)
+        return next((option for option in options if option.value == form_state.values.get(form_field.key)), None)
 
-    def _is_missing(self, node: Node, reading: _Reading, outcome: Option | None) -> bool:
-        entry, value = node.field, reading.by_node.get(node.id)
-        decides = self.schema.outcome
-        row = reading.tree.row_of(node)
-        answers = reading.by_node.get(row.id) if row else None
-        needed = entry.required or entry.outcome
-        said = answers if isinstance(answers, dict) else {}
-        if not is_said_beside(entry, said, reading.variables):
-            needed |= asked_by(entry, said, outcome.value if outcome else None)
-        needed |= row is not None and isinstance(answers, dict) and needs_reason(entry, row.field, answers)
-        if decides and outcome and outcome.reason_required and entry.key == decides.reason_key and not entry.scope:
-            needed = True
-        empty = value is None or value == [] or (entry.type is FieldType.CHECKBOX and value is False)
-        return needed and empty
+    def _is_missing(self, node: Node, form_state: _Reading, outcome: Option | None) -> bool:
+        """Return whether a field is empty although the form or the chosen outcome requires it."""
+        form_field, value = node.field, form_state.by_node.get(node.id)
+        outcome_field = self.schema.outcome
+        row = form_state.tree.row_of(node)
+        answers = form_state.by_node.get(row.id) if row else None
+        is_required = form_field.required or form_field.outcome
+        row_answers = answers if isinstance(answers, dict) else {}
+        if not is_said_beside(form_field, row_answers, form_state.variables):
+            is_required |= asked_by(form_field, row_answers, outcome.value if outcome else None)
+        is_required |= row is not None and isinstance(answers, dict) and needs_reason(form_field, row.field, answers)
+        if (
+            outcome_field
+            and outcome
+            and outcome.reason_required
+            and form_field.key == outcome_field.reason_key
+            and not form_field.scope
+        ):
+            is_required = True
+        is_empty = value is None or value == [] or (form_field.type is FieldType.CHECKBOX and value is False)
+        return is_required and is_empty
 
-    def _options(self, entry: Field, reading: _Reading) -> tuple[Option, ...]:
-        """Return the choices of a field; they are the same in every row, and are worked out once."""
-        if entry.index not in reading.options:
-            reading.options[entry.index] = self._find_options(entry, reading.variables)
-        return reading.options[entry.index]
+    def _options(self, form_field: Field, form_state: _Reading) -> tuple[Option, ...]:
+        """Return the options of a field. They are cached, because they are the same in every row."""
+        if form_field.index not in form_state.options:
+            form_state.options[form_field.index] = self._find_options(form_field, form_state.variables)
+        return form_state.options[form_field.index]
 
-    def _find_options(self, entry: Field, variables: Mapping[str, object]) -> tuple[Option, ...]:
-        if entry.reference:
-            return tuple(self._references(entry.reference))
-        found: object = None
-        if entry.options_key:
-            found = variables.get(entry.options_key)
-        elif entry.options_expression:
-            found = self._evaluate(entry.options_expression.removeprefix("="), variables)
-        if isinstance(found, (list, tuple)):
-            fixed = option_texts(entry.options_expression) if entry.original else []
-            return tuple(translated_option(one) if one.label in fixed else one for one in map(read_option, found))
-        return entry.options
+    def _find_options(self, form_field: Field, variables: Mapping[str, object]) -> tuple[Option, ...]:
+        if form_field.reference:
+            return tuple(self._references(form_field.reference))
+        raw_options: object = None
+        if form_field.options_key:
+            raw_options = variables.get(form_field.options_key)
+        elif form_field.options_expression:
+            raw_options = self._evaluate(form_field.options_expression.removeprefix("="), variables)
+        if isinstance(raw_options, (list, tuple)):
+            literal_labels = option_texts(form_field.options_expression) if form_field.original else []
+            return tuple(
+                translated_option(option) if option.label in literal_labels else option
+                for option in map(read_option, raw_options)
+            )
+        return form_field.options
 
-    def _controls(self, reading: _Reading, wrong: Mapping[str, str]) -> tuple[Control, ...]:
-        is_wanted = any(node.field.readonly or node.field.shown for node in reading.tree.walk())
-        known = reading.tree.known() if is_wanted else {}
-        return tuple(self._control(node, reading, wrong, known) for node in reading.tree.nodes)
+    def _controls(self, form_state: _Reading, errors: Mapping[str, str]) -> tuple[Control, ...]:
+        has_read_only_fields = any(node.field.readonly or node.field.shown for node in form_state.tree.walk())
+        initial_inputs = form_state.tree.known() if has_read_only_fields else {}
+        return tuple(self._control(node, form_state, errors, initial_inputs) for node in form_state.tree.nodes)
 
-    def _control(self, node: Node, reading: _Reading, wrong: Mapping[str, str], known: Raw) -> Control:
-        entry, row = node.field, reading.tree.row_of(node)
-        choices = [one.field for one in row.children] if row is not None else filter(None, [self.schema.outcome])
+    def _control(self, node: Node, form_state: _Reading, errors: Mapping[str, str], initial_inputs: Raw) -> Control:
+        form_field, row = node.field, form_state.tree.row_of(node)
+        choices = (
+            [sibling.field for sibling in row.children] if row is not None else filter(None, [self.schema.outcome])
+        )
         control = Control(
-            entry,
-            options=self._options(entry, reading),
-            shown=known if entry.readonly or entry.shown else reading.shown,
-            text=self._text(entry.hint, reading.variables) if entry.type is FieldType.TEXT else "",
-            hidden=node.id in reading.hidden,
-            error="" if node.row else wrong.get(node.id, ""),
+            form_field,
+            options=self._options(form_field, form_state),
+            shown=initial_inputs if form_field.readonly or form_field.shown else form_state.shown,
+            text=self._text(form_field.hint, form_state.variables) if form_field.type is FieldType.TEXT else "",
+            hidden=node.id in form_state.hidden,
+            error="" if node.row else errors.get(node.id, ""),
             row=node.row,
             base=node.base,
-            needed_for=needed_for(entry, choices, lambda choice: self._options(choice, reading)),
-            widget=reading.widgets.get(node.id),
-            filled=reading.filled.get(node.id),
-            asked=node.id in reading.asked,
-            nearest=reading.nearest.get(node.id),
-            lookup=reading.lookups.get(node.id) or self._no_lookup(entry),
-            children=tuple(self._control(child, reading, wrong, known) for child in node.children),
+            needed_for=needed_for(form_field, choices, lambda choice: self._options(choice, form_state)),
+            widget=form_state.widgets.get(node.id),
+            filled=form_state.filled.get(node.id),
+            asked=node.id in form_state.asked,
+            nearest=form_state.nearest.get(node.id),
+            lookup=form_state.lookups.get(node.id) or self._no_lookup(form_field),
+            children=tuple(self._control(child, form_state, errors, initial_inputs) for child in node.children),
         )
-        if entry.shown and not entry.scope:
-            control.text = control.describe(reading.tree.first_value(entry, reading.variables))
+        if form_field.shown and not form_field.scope:
+            control.text = control.describe(form_state.tree.first_value(form_field, form_state.variables))
         if node.row:
             for child in control.children:
                 if child.field.shown:
                     value = node.base.get(child.field.key)
                     child.text, child.source_text = child.describe(value), child.describe(value, source=True)
-        elif entry.type is FieldType.LIST and not entry.fixed_rows:
-            blank = Node(entry, tuple(Node(child.in_row(entry, BLANK)) for child in entry.children), row=BLANK)
-            control.blank = self._control(blank, reading, {}, known)
+        elif form_field.type is FieldType.LIST and not form_field.fixed_rows:
+            blank = Node(
+                form_field, tuple(Node(child.in_row(form_field, BLANK)) for child in form_field.children), row=BLANK
+            )
+            control.blank = self._control(blank, form_state, {}, initial_inputs)
         return control
 
-    def _no_lookup(self, entry: Field) -> Lookup | None:
-        """Return a search in which nothing has been typed, as in a row that the browser copies."""
-        records = self._records.get(entry.search) if entry.type is FieldType.SEARCH else None
+    def _no_lookup(self, form_field: Field) -> Lookup | None:
+        """Return the state of a search field without input, as in the template row that the browser copies."""
+        records = self._records.get(form_field.search) if form_field.type is FieldType.SEARCH else None
         return Lookup(records) if records else None

@@ -1,4 +1,4 @@
-"""A form as a page shows it: its fields with what stands in them, what is wrong, and what comes out."""
+"""The view model of a task form: its controls with their inputs, its errors and its resulting values."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ from workflows.plans.states import ASKS_FOR
 
 @dataclass(frozen=True, slots=True)
 class FormError:
-    """One line of the error summary, and the same beside its field."""
+    """A message that appears in the error summary and beside its field."""
 
     html_id: str
     message: str
-    searched: bool = False  # no error yet: the page was sent to search, and now one can choose
-    filled: bool = False  # no error either: what was pasted stands in its rows now
-    asked: bool = False  # it may be right, which the person has to say
-    sure_id: str = ""  # the box in which that is said
-    has_remarks: bool = False  # of what was pasted, something is left to look at
+    searched: bool = False  # Not an error: the user ran a search and can now choose a result.
+    filled: bool = False  # Not an error: pasted data was put into the rows.
+    asked: bool = False  # The answer may be correct, but the user must confirm it.
+    sure_id: str = ""  # The HTML ID of the confirmation checkbox.
+    has_remarks: bool = False  # The paste produced remarks for the user to review.
 
 
 @dataclass(frozen=True, slots=True)
 class ForAll:
-    """What can be chosen for all rows of a list at once; `usual` is told, and not chosen."""
+    """The outcomes that can be applied to all rows of a list. `usual` is shown as a hint, not preselected."""
 
     options: tuple[Option, ...]
     usual: str
@@ -45,32 +45,32 @@ class ForAll:
 
 @dataclass(slots=True)
 class Control:
-    """One field, or one row of a list, as it is shown now."""
+    """The current display state of one field, or of one row of a list."""
 
     field: Field
     options: tuple[Option, ...] = ()
     shown: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
-    text: str = ""  # of a text, or of what a list shows without asking
+    text: str = ""  # The content of a text block or a display-only field.
     source_text: str = ""  # a cell's text before translation
     hidden: bool = False
     error: str = ""
     row: str = ""
     children: tuple[Control, ...] = ()
-    blank: Control | None = None  # of a list to which rows may be added: a row to copy
-    lookup: Lookup | None = None  # of a search
+    blank: Control | None = None  # The template row of a list to which rows can be added.
+    lookup: Lookup | None = None  # The state of a search field.
     widget: WidgetState | None = None
-    filled: Filled | None = None  # of a list into which lines were just pasted
-    asked: bool = False  # the error is a question: the answer may be right
+    filled: Filled | None = None  # The result of a paste into this list.
+    asked: bool = False  # The error only asks the user to confirm the answer.
     about_record: bool = False  # the error is about the record that is chosen in another field
-    nearest: dt.date | None = None  # of a date beyond its limits: the day that would be taken
-    base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
-    needed: bool = False  # by what stands beside the form, although the form itself does not ask for it
-    needed_for: tuple[str, ...] = ()  # the choices, in words, that cannot be sent without it
-    note: str = ""  # of a row: markup that tells what it is about
+    nearest: dt.date | None = None  # The nearest allowed day, if a date is out of range.
+    base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # A row's initial data.
+    needed: bool = False  # Required by the surrounding page, although the form itself does not require it.
+    needed_for: tuple[str, ...] = ()  # The labels of the options that require this field.
+    note: str = ""  # Markup that describes the subject of a row.
     hidden_inputs: Mapping[str, str] = dataclasses.field(default_factory=dict)  # the versions of an edit form
 
     def value(self, part: str = "") -> str:
-        """Return what an input shows: the field's own, or a part of a date."""
+        """Return the text of the field's input, or of one part of it such as the day of a date."""
         name = f"{self.field.name}:{part}" if part else self.field.name
         values = self.shown.get(name, ())
         return values[0] if values else ""
@@ -80,23 +80,23 @@ class Control:
         for option in self.options:
             if option.value == value:
                 return option.source_label if source else option.label
-        entry = self.field.untranslated if source else self.field
-        text = translated(spoken(value)) if entry.holds_name else spoken(value)
-        return f"{entry.prefix} {text}".strip() if text else ""
+        form_field = self.field.untranslated if source else self.field
+        text = translated(spoken(value)) if form_field.holds_name else spoken(value)
+        return f"{form_field.prefix} {text}".strip() if text else ""
 
     def has(self, option: Option) -> bool:
-        """Tell whether an option is chosen."""
+        """Return whether an option is selected."""
         return option.code in self.shown.get(self.field.name, ())
 
     @property
     def chosen(self) -> Option | None:
-        """The option that is chosen; of an outcome, whose button was pressed last."""
+        """The selected option. For an outcome, this is the option whose button was pressed last."""
         code = self.value() or self.value(CHOSEN)
         return next((option for option in self.options if option.code == code), None)
 
     @property
     def for_all(self) -> ForAll | None:
-        """Of a list that decides on several rows: what can be set for all of them."""
+        """The outcomes that can be applied to all rows, if this is a list with several decisions."""
         if self.row or not decides_many(self.field) or len(self.children) <= 1:
             return None
         first = self.children[0]
@@ -107,49 +107,52 @@ class Control:
 
     @property
     def together(self) -> tuple[Control, ...]:
-        """Of a table of which several rows can be answered at once: the inputs of the common answer."""
+        """The controls for the common answer, if several rows of this table can be answered at once."""
         if self.row or not self.field.several or len(self.children) <= 1:
             return ()
         options = {child.field.key: child.options for child in self.children[0].children}
         reasons = {child.reason_key for child in self.field.children}
         common = common_fields(self.field)
-        return tuple(Control(entry, options[entry.key], self.shown, needed=entry.key in reasons) for entry in common)
+        return tuple(
+            Control(form_field, options[form_field.key], self.shown, needed=form_field.key in reasons)
+            for form_field in common
+        )
 
     def remarks(self, carried: str) -> list[Remark]:
-        """Return what the last paste into this list has left to look at, but for what was filled in or taken out."""
+        """Return the remarks on the last paste, except those whose inputs have since been filled in or removed."""
         remarks = self.filled.remarks if self.filled else read_carried(carried)
         inputs = (name for row in self.children for child in row.children for name in child.field.names())
-        empty = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
-        return [one for one in remarks if not one.about or empty.intersection(one.about)]
+        empty_inputs = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
+        return [remark for remark in remarks if not remark.about or empty_inputs.intersection(remark.about)]
 
     def is_ticked(self, row: Control) -> bool:
-        """Tell whether a row of this table is to get the common answer."""
+        """Return whether a row of this table is selected to receive the common answer."""
         return row.row in self.shown.get(f"{self.field.name}:{TICKED}", ())
 
     @property
     def is_folded(self) -> bool:
-        """Tell whether the field is in the collapsed section. One that the page requires is not."""
+        """Whether the field is in the collapsed section. A field that the page requires is not."""
         return self.field.folded and not self.needed
 
     @property
     def unfolds(self) -> bool:
-        """Tell whether a fold around it is open: it has an error or holds an answer."""
-        says = any(any(self.shown.get(name, ())) for name in self.field.names())
-        return any(one.error for one in self.walk()) or (says and not self.field.stays_folded)
+        """Whether the collapsed section must be open because this control has an error or an answer."""
+        has_answer = any(any(self.shown.get(name, ())) for name in self.field.names())
+        return any(control.error for control in self.walk()) or (has_answer and not self.field.stays_folded)
 
     @property
     def follows_decision(self) -> bool:
-        """Tell whether this is an empty remark or reason for one of several plans. It appears with the decision."""
+        """Whether this is an empty remark or reason for one of several plans. It appears with the decision."""
         return self.field.scope.startswith(f"{LIST}:") and bool(self.needed_for) and not self.unfolds
 
     @property
     def box_id(self) -> str:
-        """The id of the element around it, which is hidden and shown."""
+        """The HTML ID of the wrapper element that is shown or hidden."""
         return f"box-{self.field.html_id.removeprefix('field-')}{f'-{self.row}' if self.row else ''}"
 
     @property
     def first_input_id(self) -> str:
-        """Where the error summary leads."""
+        """The HTML ID of the input to which the error summary links."""
         if self.field.type is FieldType.DATETIME:
             return f"{self.field.html_id}-{'time' if self.field.subtype == 'time' else 'day'}"
         if self.field.type in {FieldType.RADIO, FieldType.CHECKLIST}:
@@ -158,23 +161,23 @@ class Control:
 
     @property
     def row_name(self) -> str:
-        """What a row shows without asking: by that people know it."""
+        """The name by which users recognise a row, made up of its display-only fields."""
         return " · ".join(child.text for child in self.children if child.names_its_row and child.text)
 
     @property
     def row_texts(self) -> list[Control]:
-        """The long texts that a row shows: they are read, and are no name."""
+        """The long display-only texts of a row, which are not part of its name."""
         return [child for child in self.children if child.field.shown and not child.names_its_row and child.text]
 
     @property
     def names_its_row(self) -> bool:
-        """Tell whether it is part of the name of the row in which it stands."""
+        """Whether this control's text is part of the name of its row."""
         return self.field.shown and self.field.type is not FieldType.TEXTAREA
 
     def called(self, number: int) -> str:
-        """Return how a message names this row: by its name, and by its number where it is shown with one."""
-        counted = _("Row %(number)s", number=number) if self.field.table or not self.row_name else ""
-        return " · ".join(filter(None, [counted, self.row_name]))
+        """Return the label of this row in messages: its name, preceded by its number if that is displayed."""
+        number_label = _("Row %(number)s", number=number) if self.field.table or not self.row_name else ""
+        return " · ".join(filter(None, [number_label, self.row_name]))
 
     def walk(self) -> Iterator[Control]:
         """Yield this control and those inside it."""
@@ -185,16 +188,16 @@ class Control:
 
 @dataclass(slots=True)
 class BoundForm:
-    """What the page shows, and after a submission either errors or values."""
+    """A form that is ready to render. After a submission it holds either errors or values."""
 
     schema: FormSchema
     controls: tuple[Control, ...]
     errors: tuple[FormError, ...] = ()
     values: Mapping[str, object] = dataclasses.field(default_factory=dict)
     outcome: Option | None = None
-    to_confirm: str = ""  # what is sent to say that the answers which are asked about are right
-    confirmed: str = ""  # of those that were said to be right before
-    typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # after a submission: all that stands
+    to_confirm: str = ""  # The value that the browser sends to confirm the questioned answers.
+    confirmed: str = ""  # The marks of the answers that the user has already confirmed.
+    typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # All submitted inputs.
 
     def walk(self) -> Iterator[Control]:
         """Yield all controls."""
@@ -202,8 +205,8 @@ class BoundForm:
             yield from control.walk()
 
     def said(self) -> Iterator[tuple[Control, str]]:
-        """Yield what is said of controls as a summary tells it: with the name of its row, or of a search, in front."""
-        rows = {
+        """Yield each control that has an error, with its message prefixed by the row's or search field's name."""
+        row_labels = {
             id(child): row.called(number)
             for control in self.walk()
             for number, row in enumerate(control.children, 1)
@@ -213,12 +216,12 @@ class BoundForm:
         for control in self.walk():
             if control.error:
                 is_unnamed = control.lookup is not None and control.field.label not in control.error
-                name = rows.get(id(control), control.field.label if is_unnamed else "")
+                name = row_labels.get(id(control), control.field.label if is_unnamed else "")
                 yield control, f"{name}: {control.error}" if name else control.error
 
     @property
     def sure_id(self) -> str:
-        """The id of the box by which somebody says that what is asked about is right."""
+        """The HTML ID of the checkbox with which the user confirms the questioned answers."""
         return f"sure-{self.controls[0].field.html_id.removeprefix('field-')}" if self.controls else "sure"
 
     def controls_without(self, keys: Collection[str]) -> list[Control]:
@@ -231,9 +234,13 @@ class BoundForm:
 
     @property
     def last_asked(self) -> Control | None:
-        """The control below which that box stands; None where it stands at the end."""
-        asked = [control for control in self.controls if any(one.asked for one in control.walk())]
-        return asked[-1] if self.to_confirm and asked and not any(one.field.folded for one in asked) else None
+        """The control below which the confirmation checkbox appears, or None for the end of the form."""
+        questioned = [control for control in self.controls if any(child.asked for child in control.walk())]
+        return (
+            questioned[-1]
+            if self.to_confirm and questioned and not any(control.field.folded for control in questioned)
+            else None
+        )
 
     @property
     def outcome_control(self) -> Control | None:
@@ -242,15 +249,17 @@ class BoundForm:
 
     @property
     def reason(self) -> str | None:
-        """What stands in the field that the outcome names for its reason, else in the comment."""
+        """The text in the outcome's reason field, or else in the comment field."""
         keys = (self.schema.outcome.reason_key if self.schema.outcome else "", "comment")
-        return next((said for key in keys if isinstance(said := self.values.get(key), str) and said), None)
+        return next((text for key in keys if isinstance(text := self.values.get(key), str) and text), None)
 
     @property
     def words(self) -> dict[str, str]:
-        """What the outcomes that are chosen are called here, by their codes."""
-        deciding = (one for one in self.walk() if one.field.outcome or is_decision(one.field))
-        return {chosen.code: chosen.source_label for one in deciding if (chosen := one.chosen) is not None}
+        """The untranslated labels of the selected outcomes, by code."""
+        decision_controls = (control for control in self.walk() if control.field.outcome or is_decision(control.field))
+        return {
+            option.code: option.source_label for control in decision_controls if (option := control.chosen) is not None
+        }
 
     @property
     def hidden_boxes(self) -> list[str]:

@@ -1,4 +1,4 @@
-"""What a form asks about answers that may be wrong, and what it refuses because it cannot be."""
+"""Conditions under which a form rejects an answer or asks the user to confirm it."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.plans.rules.meeting_numbers import meeting_number
 
 SURE: Final = "sure"
-"""Name of the entry by which a person says that the answers asked about are right."""
+"""The name of the input with which the user confirms the questioned answers."""
 SAID_BEFORE: Final = "sure_before"
-"""That by which a page that comes back for another reason remembers it."""
+"""The name of the input that preserves a confirmation when the form is shown again for another reason."""
 QUESTIONS: Final = "questions_of_the_records"
-"""The variable by which a room lets any version of a form ask what only its records know; see `question`."""
+"""The variable through which a package adds warnings from its records to any version of a form. See `question`."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 Say = Callable[[str, Mapping[str, object]], str]
 """Fills in the expressions of a text."""
@@ -24,7 +24,10 @@ Say = Callable[[str, Mapping[str, object]], str]
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """One condition over all answers; where it is true, the answer is asked about, or refused."""
+    """A condition over all answers.
+
+    If it is true, the answer is rejected or needs confirmation, with the message `say`.
+    """
 
     when: str  # FEEL
     say: str
@@ -33,17 +36,17 @@ class Check:
 
 @dataclass(frozen=True, slots=True)
 class Doubt:
-    """An answer for which a condition is true."""
+    """A problem that rejects an answer (`refuses`) or requires the user to confirm it."""
 
     message: str
     refuses: bool
-    mark: str  # of this very answer: another one is asked about again
-    nearest: dt.date | None = None  # the day that would be taken instead
+    mark: str  # A hash that includes the answer, so that a changed answer must be confirmed again.
+    nearest: dt.date | None = None  # The nearest allowed day.
 
 
-def read_checks(found: object) -> tuple[Check, ...]:
-    """Read the conditions of a field; what is none is passed over."""
-    rows = found if isinstance(found, list) else []
+def read_checks(raw_checks: object) -> tuple[Check, ...]:
+    """Parse the conditions of a field, skipping invalid entries."""
+    rows = raw_checks if isinstance(raw_checks, list) else []
     return tuple(
         Check(str(row["when"]).removeprefix("="), str(row.get("say") or ""), refuses=row.get("refuse") is True)
         for row in rows
@@ -54,38 +57,38 @@ def read_checks(found: object) -> tuple[Check, ...]:
 def doubt_about(
     checks: Sequence[Check], place: str, value: object, scope: Mapping[str, object], *, evaluate: Evaluate, say: Say
 ) -> Doubt | None:
-    """Return the first condition that is true of an answer; one that cannot be worked out is not."""
+    """Return the issue for the first true condition. A condition that cannot be evaluated counts as false."""
     for check in checks:
         if evaluate(check.when, scope) is True:
             return doubt(place, value, say(check.say, scope), refuses=check.refuses)
     return None
 
 
-def question(key: str, say: str, **when: str) -> dict[str, object]:
-    """Return what is asked at a field where the answers are these, in whichever digits."""
-    return {"key": key, "say": say, "when": when}
+def question(key: str, message: str, **when: str) -> dict[str, object]:
+    """Return a warning for the field `key` that applies if the answers equal `when`, in Thai or Arabic digits."""
+    return {"key": key, "say": message, "when": when}
 
 
 def questions_about(key: str, place: str, scope: Mapping[str, object]) -> Iterator[Doubt]:
-    """Yield what the records ask at a field."""
-    for one in rows(scope.get(QUESTIONS)):
-        when = mapping(one.get("when"))
-        if one.get("key") == key and all(meeting_number(text(scope, name)) == when[name] for name in when):
-            yield doubt(place, None, text(one, "say"), refuses=False)
+    """Yield the warnings in the `QUESTIONS` variable that apply to a field."""
+    for warning in rows(scope.get(QUESTIONS)):
+        when = mapping(warning.get("when"))
+        if warning.get("key") == key and all(meeting_number(text(scope, name)) == when[name] for name in when):
+            yield doubt(place, None, text(warning, "say"), refuses=False)
 
 
 def doubt(place: str, value: object, message: str, *, refuses: bool) -> Doubt:
-    """Return what is said of one answer at one place."""
-    told = f"{place}\n{value!r}\n{message}".encode()
-    return Doubt(message, refuses, hashlib.sha256(told).hexdigest()[:12])
+    """Create an issue whose mark identifies the field, the answer and the message."""
+    fingerprint = f"{place}\n{value!r}\n{message}".encode()
+    return Doubt(message, refuses, hashlib.sha256(fingerprint).hexdigest()[:12])
 
 
 def confirmed(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
-    """Return the marks of the answers that were said to be right."""
+    """Return the marks of the answers that the user has confirmed."""
     return frozenset(mark for name in (SURE, SAID_BEFORE) for texts in typed.get(name, ()) for mark in texts.split())
 
 
-def to_confirm(doubts: Iterable[Doubt], already: Collection[str]) -> str:
-    """Return what a person sends to say that all these answers are right; nothing where nothing is left to say."""
-    marks = [doubt.mark for doubt in doubts if not doubt.refuses]
-    return " ".join(marks) if set(marks) - set(already) else ""
+def to_confirm(issues: Iterable[Doubt], confirmed_marks: Collection[str]) -> str:
+    """Return the value that confirms all questioned answers, or "" if all are already confirmed."""
+    marks = [issue.mark for issue in issues if not issue.refuses]
+    return " ".join(marks) if set(marks) - set(confirmed_marks) else ""

@@ -1,4 +1,4 @@
-"""The earliest and the latest day of a date field, and what is said of a day beyond them or on which nobody works."""
+"""The earliest and latest days of a date field, and the messages for out-of-range dates and holidays."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ FURTHEST: Final = _CENTURY * YEAR
 
 @dataclass(frozen=True, slots=True)
 class Limit:
-    """One end of what a date may be: a day, and how many days after it, where negative before it."""
+    """A lower or upper bound on a date, given as a reference day and an offset in days, which may be negative."""
 
     side: str
-    day: str  # `today`, the name of a known day, or FEEL behind `=`
+    day: str  # `today`, the name of a known day, or `=` followed by a FEEL expression.
     days: int = 0
-    asks: bool = False  # a day beyond it may be right
-    say: str = ""  # the rule in the form's own words
+    asks: bool = False  # If true, the user can confirm a date beyond the limit.
+    say: str = ""  # The form's custom message for this rule.
 
 
 NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
@@ -37,7 +37,7 @@ NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
 
 @dataclass(frozen=True, slots=True)
 class KnownDay:
-    """A day from which limits count, with what it is in words; `refusal` is all that is said where it is passed."""
+    """A reference day for limits. `what` describes it, and `refusal` replaces the standard error message."""
 
     day: dt.date
     what: str
@@ -46,27 +46,32 @@ class KnownDay:
 
 @dataclass(frozen=True, slots=True)
 class Days:
-    """What the place of a form knows of days: some by name, and what a day off is called."""
+    """The calendar lookups of a form. `known` finds a reference day by name, and `off` returns a holiday's name."""
 
     known: Callable[[str], KnownDay | None] = lambda _name: None
     off: Callable[[dt.date], str] = lambda _day: ""
 
 
-def read_limits(own: Mapping[str, object]) -> tuple[Limit, ...]:
-    """Read the limits of a field: on each side one or a list, each a day alone or an object; what is none is left."""
-    found = []
+def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
+    """Parse the date limits of a field, skipping invalid ones.
+
+    Each side has one limit or a list of limits, and each limit is either a reference day or an object.
+    """
+    limits = []
     for side in (EARLIEST, LATEST):
-        said = own.get(side)
-        for one in said if isinstance(said, list) else [said]:
-            row = one if isinstance(one, Mapping) else {"day": one}
-            day, days = row.get("day"), row.get("days", 0)
+        setting = properties.get(side)
+        for raw_limit in setting if isinstance(setting, list) else [setting]:
+            definition = raw_limit if isinstance(raw_limit, Mapping) else {"day": raw_limit}
+            day, days = definition.get("day"), definition.get("days", 0)
             if isinstance(day, str) and day and isinstance(days, int) and abs(days) <= FURTHEST:
-                found.append(Limit(side, day, days, asks=row.get("ask") is True, say=str(row.get("say") or "")))
-    return tuple(found)
+                limits.append(
+                    Limit(side, day, days, asks=definition.get("ask") is True, say=str(definition.get("say") or ""))
+                )
+    return tuple(limits)
 
 
 def day_in(value: object) -> dt.date | None:
-    """Return the day that a value names in Thailand, None where it names none."""
+    """Return a value as a date in Thai time, or None if it is not a date."""
     if isinstance(value, str):
         try:
             value = dt.datetime.fromisoformat(value)
@@ -78,61 +83,70 @@ def day_in(value: object) -> dt.date | None:
 
 
 def beyond_limits(limits: Mapping[Limit, KnownDay | None], place: str, day: dt.date, *, label: str) -> Iterator[Doubt]:
-    """Yield what is said of a day beyond its limits: the nearest refusal first, so that the day it names is taken."""
-    passed = []
-    for limit, known in limits.items():
-        beyond = (day - known.day).days - limit.days if known else 0
+    """Yield an issue for each limit that a day violates.
+
+    The strictest rejection is first, so its suggested day is valid.
+    """
+    violations = []
+    for limit, reference in limits.items():
+        excess_days = (day - reference.day).days - limit.days if reference else 0
         if (
-            known
-            and dt.MINYEAR + _CENTURY < known.day.year < dt.MAXYEAR - _CENTURY
-            and (beyond < 0 if limit.side == EARLIEST else beyond > 0)
+            reference
+            and dt.MINYEAR + _CENTURY < reference.day.year < dt.MAXYEAR - _CENTURY
+            and (excess_days < 0 if limit.side == EARLIEST else excess_days > 0)
         ):
-            passed.append((limit, known, beyond))
-    for limit, known, beyond in sorted(passed, key=lambda one: (one[0].asks, -abs(one[2]), not one[1].refusal)):
-        edge = day - dt.timedelta(days=beyond)
-        told = _question(limit, known, day) if limit.asks else _refusal(limit, known, edge, label)
-        yield replace(doubt(place, day, told, refuses=not limit.asks), nearest=None if limit.asks else edge)
+            violations.append((limit, reference, excess_days))
+    # Sort rejections before warnings, then by the size of the excess, then custom messages first.
+    for limit, reference, excess_days in sorted(
+        violations, key=lambda violation: (violation[0].asks, -abs(violation[2]), not violation[1].refusal)
+    ):
+        boundary = day - dt.timedelta(days=excess_days)
+        message = _question(limit, reference, day) if limit.asks else _refusal(limit, reference, boundary, label)
+        yield replace(doubt(place, day, message, refuses=not limit.asks), nearest=None if limit.asks else boundary)
 
 
 def about_day_off(place: str, day: dt.date, name: str) -> Doubt:
-    """Return the question about a day on which the offices are closed."""
-    told = _("%(date)s is a holiday (%(name)s). Is the date right?", date=long_date(day), name=name)
-    return doubt(place, day, told, refuses=False)
+    """Return the request to confirm a day on which offices are closed."""
+    message = _("%(date)s is a holiday (%(name)s). Is the date right?", date=long_date(day), name=name)
+    return doubt(place, day, message, refuses=False)
 
 
-def _question(limit: Limit, known: KnownDay, day: dt.date) -> str:
-    return limit.say or _("%(date)s is %(when)s. Is the date right?", date=long_date(day), when=_when(limit, known))
+def _question(limit: Limit, reference: KnownDay, day: dt.date) -> str:
+    return limit.say or _("%(date)s is %(when)s. Is the date right?", date=long_date(day), when=_when(limit, reference))
 
 
-def _refusal(limit: Limit, known: KnownDay, edge: dt.date, label: str) -> str:
-    if known.refusal and not limit.days and not limit.say:
-        return known.refusal
-    rule = limit.say or _("“%(label)s” must not be %(when)s.", label=label, when=_when(limit, known))
+def _refusal(limit: Limit, reference: KnownDay, boundary: dt.date, label: str) -> str:
+    if reference.refusal and not limit.days and not limit.say:
+        return reference.refusal
+    rule = limit.say or _("“%(label)s” must not be %(when)s.", label=label, when=_when(limit, reference))
     if limit.side == EARLIEST:
-        nearest = _("The first possible day is %(day)s.", day=weekday_date(edge))
+        nearest = _("The first possible day is %(day)s.", day=weekday_date(boundary))
     else:
-        nearest = _("The last possible day is %(day)s.", day=weekday_date(edge))
+        nearest = _("The last possible day is %(day)s.", day=weekday_date(boundary))
     return f"{rule} {nearest}"
 
 
-def _when(limit: Limit, known: KnownDay) -> str:
-    """Return in words the days that lie beyond a limit."""
-    return " ".join(_beyond(limit, known.what.replace("“", " “")).split())  # Thai, too, has a blank before a quotation
+def _when(limit: Limit, reference: KnownDay) -> str:
+    """Return a phrase for the days beyond a limit, such as "before today"."""
+    # Thai also needs a space before a quote.
+    return " ".join(_beyond(limit, reference.what.replace("“", " “")).split())
 
 
-def _beyond(limit: Limit, what: str) -> str:
-    is_first = limit.side == EARLIEST
+def _beyond(limit: Limit, reference_label: str) -> str:
+    is_earliest = limit.side == EARLIEST
     if not limit.days:
-        return str(_("before %(what)s", what=what) if is_first else _("after %(what)s", what=what))
+        return str(
+            _("before %(what)s", what=reference_label) if is_earliest else _("after %(what)s", what=reference_label)
+        )
     years, rest = divmod(abs(limit.days), YEAR)
     span = ngettext("%(num)d day", "%(num)d days", abs(limit.days)) if rest else _years(years)
     said = {
-        (True, True): _("more than %(span)s before %(what)s", span=span, what=what),
-        (True, False): _("earlier than %(span)s after %(what)s", span=span, what=what),
-        (False, True): _("later than %(span)s before %(what)s", span=span, what=what),
-        (False, False): _("more than %(span)s after %(what)s", span=span, what=what),
+        (True, True): _("more than %(span)s before %(what)s", span=span, what=reference_label),
+        (True, False): _("earlier than %(span)s after %(what)s", span=span, what=reference_label),
+        (False, True): _("later than %(span)s before %(what)s", span=span, what=reference_label),
+        (False, False): _("more than %(span)s after %(what)s", span=span, what=reference_label),
     }
-    return str(said[is_first, limit.days < 0])
+    return str(said[is_earliest, limit.days < 0])
 
 
 def _years(count: int) -> str:

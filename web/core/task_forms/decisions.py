@@ -1,4 +1,4 @@
-"""The fields in which a body decides: a form's outcome, or in the list `outcomes` the `decision` of each row."""
+"""Rules for the fields that record a decision: a form's outcome, or `decision` in each row of the `outcomes` list."""
 
 from __future__ import annotations
 
@@ -12,49 +12,55 @@ LIST: Final = "outcomes"
 DECISION: Final = "decision"
 OBSERVATIONS: Final = "observations"
 PINNED: Final = "plans_with_pinned_remarks"
-"""The variable with the keys of the plans that have observations beside the form."""
+"""The variable with the keys of the plans that have remarks pinned outside the form."""
 
 
-def is_decision(entry: Field) -> bool:
-    """Tell whether a field holds what is decided on one row of many."""
-    return entry.key == DECISION and entry.scope.startswith(f"{LIST}:")
+def is_decision(form_field: Field) -> bool:
+    """Return whether a field holds the decision for one row of the outcomes list."""
+    return form_field.key == DECISION and form_field.scope.startswith(f"{LIST}:")
 
 
-def decides_many(entry: Field) -> bool:
-    """Tell whether a field is the list with an outcome for each of its rows."""
-    is_list = entry.type is FieldType.LIST and entry.key == LIST and entry.fixed_rows
-    return is_list and any(child.key == DECISION and child.has_value for child in entry.children)
+def decides_many(form_field: Field) -> bool:
+    """Return whether a field is the list that has an outcome in each row."""
+    is_list = form_field.type is FieldType.LIST and form_field.key == LIST and form_field.fixed_rows
+    return is_list and any(child.key == DECISION and child.has_value for child in form_field.children)
 
 
-def asked_by(entry: Field, row: Mapping[str, object], outcome: object) -> bool:
-    """Tell whether what is decided needs this answer: of its own row, else of the form."""
-    if entry.scope:
-        return entry.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == entry.key
-    return ASKS_FOR.get(str(outcome)) == entry.key
+def asked_by(form_field: Field, row: Mapping[str, object], outcome: object) -> bool:
+    """Return whether the decision of the field's row, or else the form's outcome, requires this field."""
+    if form_field.scope:
+        return form_field.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == form_field.key
+    return ASKS_FOR.get(str(outcome)) == form_field.key
 
 
-def is_said_beside(entry: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:
-    """Tell whether a field asks for observations on a plan to which some are pinned already."""
+def is_said_beside(form_field: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:
+    """Return whether a field asks for remarks on a plan that already has pinned remarks."""
     pinned = variables.get(PINNED)
-    return entry.key == OBSERVATIONS and isinstance(pinned, list) and (not entry.scope or row.get("plan_key") in pinned)
+    return (
+        form_field.key == OBSERVATIONS
+        and isinstance(pinned, list)
+        and (not form_field.scope or row.get("plan_key") in pinned)
+    )
 
 
-def needs_reason(entry: Field, parent: Field, row: Mapping[str, object]) -> bool:
-    """Tell whether a field holds the reason for a choice in its row that must have one."""
-    choices = (child for child in parent.children if child.reason_key == entry.key)
-    return any(one.reason_required and one.value == row.get(child.key) for child in choices for one in child.options)
+def needs_reason(form_field: Field, parent: Field, row: Mapping[str, object]) -> bool:
+    """Return whether a field holds the reason that the selected option in its row requires."""
+    choices = (child for child in parent.children if child.reason_key == form_field.key)
+    return any(
+        option.reason_required and option.value == row.get(child.key) for child in choices for option in child.options
+    )
 
 
 def needed_for(
-    entry: Field, choices: Iterable[Field], options_of: Callable[[Field], Iterable[Option]]
+    form_field: Field, choices: Iterable[Field], options_of: Callable[[Field], Iterable[Option]]
 ) -> tuple[str, ...]:
-    """Return in words the options of the choices beside a field that cannot be sent without it."""
+    """Return the labels of the options in `choices` that make this field required."""
     return tuple(
-        one.label
+        option.label
         for choice in choices
         if choice.reason_key or choice.outcome or is_decision(choice)
-        for one in options_of(choice)
-        if (one.reason_required and choice.reason_key == entry.key)
-        or (choice.outcome and asked_by(entry, {}, one.value))
-        or (is_decision(choice) and asked_by(entry, {DECISION: one.value}, None))
+        for option in options_of(choice)
+        if (option.reason_required and choice.reason_key == form_field.key)
+        or (choice.outcome and asked_by(form_field, {}, option.value))
+        or (is_decision(choice) and asked_by(form_field, {DECISION: option.value}, None))
     )

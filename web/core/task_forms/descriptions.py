@@ -1,4 +1,4 @@
-"""What was typed into a form in words, and in what two states of it differ."""
+"""Describes the answers of a form as text and compares two states of a form."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ class DifferentLine:
 
 
 def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
-    """Return what a form shows as label and text, for keeping and for comparing; what is empty is left out."""
-    return [(label, said) for _control, label, said in _lines(bound, recorded=recorded)]
+    """Return the label and text of each non-empty field, for storage or comparison."""
+    return [(label, answer) for _control, label, answer in _lines(bound, recorded=recorded)]
 
 
 def _lines(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]]:
@@ -41,21 +41,21 @@ def _lines(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]
     read_only = {id(child) for control in bound.walk() if _only_shows(control) for child in control.walk()}
     for control in bound.walk():
         if state := control.widget:
-            lines += [(control, label, said) for label, said in state.widget.lines(state)]
+            lines += [(control, label, answer) for label, answer in state.widget.lines(state)]
         if control.field.type in _SILENT or id(control) in read_only:
             continue
         row = rows.get(id(control))
         if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
-            continue  # it names the others
-        if said := said_in(control, recorded=recorded):
+            continue  # The row's name is already in the labels of its other fields.
+        if answer := said_in(control, recorded=recorded):
             label = control.field.label or control.field.key
-            lines.append((control, f"{row.row_name}: {label}" if row is not None else label, said))
+            lines.append((control, f"{row.row_name}: {label}" if row is not None else label, answer))
     return lines
 
 
 def told_by_row(bound: BoundForm) -> list[tuple[str, str]]:
-    """Return the same lines for whoever has not the form before them: each of a table says in which row it stands."""
-    called = {
+    """Return the same pairs as `told`, naming the row of each table cell for readers who cannot see the form."""
+    row_labels = {
         id(cell): " · ".join(filter(None, [_("Row %(number)s", number=number), about_row(row)]))
         for control in bound.walk()
         if control.field.table and not control.row
@@ -63,36 +63,37 @@ def told_by_row(bound: BoundForm) -> list[tuple[str, str]]:
         for cell in row.children
     }
     return [
-        (f"{called[id(one)]}: {one.field.label}" if id(one) in called else label, said)
-        for one, label, said in _lines(bound, recorded=False)
+        (f"{row_labels[id(control)]}: {control.field.label}" if id(control) in row_labels else label, answer)
+        for control, label, answer in _lines(bound, recorded=False)
     ]
 
 
 def about_row(row: Control) -> str:
     """Return the name of a row with the beginning of the texts that it shows."""
-    return " · ".join(filter(None, [row.row_name, *(short(one.text) for one in row.row_texts)]))
+    return " · ".join(filter(None, [row.row_name, *(short(control.text) for control in row.row_texts)]))
 
 
 def said_in(control: Control, *, recorded: bool = False) -> str:
-    """Return what one field holds, in words; a number stays as it was typed until it is `recorded`."""
+    """Return the answer in one field as text. Numbers are formatted only if `recorded` is true."""
     if recorded and control.field.type is FieldType.NUMBER:
         return with_commas(" ".join(_texts(control)))
-    texts, chosen = _texts(control), {option.code: option.label for option in control.options}
+    texts, option_labels = _texts(control), {option.code: option.label for option in control.options}
     if texts and control.field.type is FieldType.CHECKBOX:
         return str(_("Yes"))
-    words = _day(texts) if control.field.type is FieldType.DATETIME else ""
-    return words or " ".join(chosen.get(text, text) for text in texts)
+    date_text = _day(texts) if control.field.type is FieldType.DATETIME else ""
+    return date_text or " ".join(option_labels.get(text, text) for text in texts)
 
 
 def _texts(control: Control) -> list[str]:
     if control.field.outcome:
         return [control.chosen.code] if control.chosen else []
-    names = control.field.names()[1:2] if control.lookup else control.field.names()  # of a choice, what it is called
+    # For a search, use the label.
+    names = control.field.names()[1:2] if control.lookup else control.field.names()
     return [text for name in names for text in control.shown.get(name, ()) if text]
 
 
 def _day(parts: Sequence[str]) -> str:
-    """Return a day in words; empty where the parts are none."""
+    """Format a day, month and year, or return "" if they are not a valid date."""
     try:
         day, month, year = map(int, parts)
         return long_date(dt.date(to_common_year(from_either_era(year) if year >= _SHORTEST_YEAR else year), month, day))
@@ -101,7 +102,7 @@ def _day(parts: Sequence[str]) -> str:
 
 
 def _only_shows(control: Control) -> bool:
-    """Tell whether nothing can be typed there: a text of the process, or a list of such."""
+    """Return whether a control only displays a process value, or is a list of such values."""
     field = control.field
     if field.type is FieldType.LIST:
         return not any(child.has_value for child in field.children)
@@ -110,16 +111,16 @@ def _only_shows(control: Control) -> bool:
 
 def differing(mine: Iterable[tuple[str, str]], theirs: Iterable[tuple[str, str]]) -> list[DifferentLine]:
     """Return the fields in which two states differ; the rows of a list count as one text."""
-    own, other = _joined(mine), _joined(theirs)
+    my_answers, their_answers = _joined(mine), _joined(theirs)
     return [
-        DifferentLine(label, own.get(label, ""), other.get(label, ""))
-        for label in dict.fromkeys([*own, *other])
-        if own.get(label, "") != other.get(label, "")
+        DifferentLine(label, my_answers.get(label, ""), their_answers.get(label, ""))
+        for label in dict.fromkeys([*my_answers, *their_answers])
+        if my_answers.get(label, "") != their_answers.get(label, "")
     ]
 
 
 def _joined(lines: Iterable[tuple[str, str]]) -> dict[str, str]:
-    found: dict[str, list[str]] = {}
+    texts_by_label: dict[str, list[str]] = {}
     for label, text in lines:
-        found.setdefault(label, []).append(text)
-    return {label: " · ".join(texts) for label, texts in found.items()}
+        texts_by_label.setdefault(label, []).append(text)
+    return {label: " · ".join(texts) for label, texts in texts_by_label.items()}

@@ -1,4 +1,4 @@
-"""Asks about a row of a list whose text stands in a row above it, or is on record already."""
+"""Warns about a list row whose text repeats an earlier row or an existing record."""
 
 from __future__ import annotations
 
@@ -13,32 +13,39 @@ from workflows.core.form_values import rows, text
 from workflows.core.thai import canonical
 
 ON_RECORD: Final = "texts_on_record"
-"""The variable by which a room has repetitions asked about in any version of a form; see `on_record`."""
+"""The variable through which a package enables duplicate warnings in any version of a form. See `on_record`."""
 
 
 def on_record(path: str, key: str, said: Mapping[str, str]) -> dict[str, object]:
-    """Return that a field of a list should not repeat itself, nor these texts, each given with who has sent it."""
-    return {"path": path, "key": key, "said": [{"text": words, "by": by} for words, by in said.items()]}
+    """Return a rule that the field `key` of the list `path` should not repeat itself or the recorded texts."""
+    return {
+        "path": path,
+        "key": key,
+        "said": [{"text": recorded_text, "by": sender} for recorded_text, sender in said.items()],
+    }
 
 
 def said_twice(tree: Tree, answers: Mapping[str, object], scope: Mapping[str, object]) -> Iterator[tuple[str, Doubt]]:
-    """Yield a question for each text that was there before, whatever its digits and spaces, by node."""
-    for known in rows(scope.get(ON_RECORD)):
-        sent = {_plain(text(one, "text")): text(one, "by") for one in rows(known.get("said"))}
-        above: dict[str, int] = {}
-        listed = (node for node in tree.walk() if node.row and node.field.key == known.get("path"))
-        for number, row in enumerate(listed, 1):
-            cell = next((child for child in row.children if child.field.key == known.get("key")), None)
-            if cell is None or not (words := _plain(str(answers.get(cell.id) or ""))):
+    """Yield the node ID and a warning for each repeated text, ignoring spacing and the script of digits."""
+    for rule in rows(scope.get(ON_RECORD)):
+        senders_by_text = {_plain(text(record, "text")): text(record, "by") for record in rows(rule.get("said"))}
+        first_row_by_text: dict[str, int] = {}
+        list_rows = (node for node in tree.walk() if node.row and node.field.key == rule.get("path"))
+        for number, row in enumerate(list_rows, 1):
+            cell = next((child for child in row.children if child.field.key == rule.get("key")), None)
+            if cell is None or not (answer := _plain(str(answers.get(cell.id) or ""))):
                 continue
-            if words in sent:
-                told = _("%(name)s has sent the same online. Remove this row, or it counts twice.", name=sent[words])
-            elif (first := above.setdefault(words, number)) != number:
-                told = _("Row %(number)s says the same. Remove one, unless it was said twice.", number=first)
+            if answer in senders_by_text:
+                message = _(
+                    "%(name)s has sent the same online. Remove this row, or it counts twice.",
+                    name=senders_by_text[answer],
+                )
+            elif (first := first_row_by_text.setdefault(answer, number)) != number:
+                message = _("Row %(number)s says the same. Remove one, unless it was said twice.", number=first)
             else:
                 continue
-            yield cell.id, doubt(cell.id, words, told, refuses=False)
+            yield cell.id, doubt(cell.id, answer, message, refuses=False)
 
 
-def _plain(words: str) -> str:
-    return "".join(canonical(words).casefold().split()).rstrip(".")
+def _plain(answer: str) -> str:
+    return "".join(canonical(answer).casefold().split()).rstrip(".")

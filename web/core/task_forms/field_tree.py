@@ -1,4 +1,4 @@
-"""A form's fields laid out for one task: lists become rows, each field knows its name, and what it shows at first."""
+"""Builds the field tree of a form for one task, expanding lists into rows and computing the initial inputs."""
 
 from __future__ import annotations
 
@@ -12,22 +12,22 @@ from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSche
 from web.core.task_forms.values import Raw, show_value
 
 MAX_ROWS = 5_000
-"""Of a list to which people add rows; more are shown again, and not taken."""
+"""The row limit of an extensible list. A form with more rows is shown again instead of being accepted."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
-"""Evaluates a FEEL expression (without its `=`) over variables; answers None where it fails."""
-_MOST_READ = 2 * MAX_ROWS  # of more, the refusal says how many there were
+"""Evaluates a FEEL expression (without its `=`) over variables, and returns None if that fails."""
+_MOST_READ = 2 * MAX_ROWS  # Further rows are only counted in the error message.
 _ROW = re.compile(r"[sn]\d{1,7}")
 
 
 @dataclass(slots=True)
 class Node:
-    """A field, or one row of a list (`row` is its id; `base` the row that it began with)."""
+    """A field, or one row of a list. For a row, `row` is its ID and `base` its initial data."""
 
     field: Field
     children: tuple[Node, ...] = ()
     row: str = ""
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)
-    id: str = dataclasses.field(init=False)  # what tells this node from all others
+    id: str = dataclasses.field(init=False)  # Unique within the form.
 
     def __post_init__(self) -> None:
         self.id = f"{self.field.html_id}/{self.row}" if self.row else self.field.html_id
@@ -40,7 +40,7 @@ class Node:
 
 
 class Tree:
-    """All nodes of a form for these variables and, if something was typed, for the rows that were typed."""
+    """All nodes of a form, with list rows taken from the variables or from the submitted input."""
 
     def __init__(
         self,
@@ -51,12 +51,12 @@ class Tree:
         typed: Raw | None,
         answered: bool = False,
     ) -> None:
-        self._answered = answered  # the variables hold what the form was finished with
+        self._answered = answered  # The variables hold the answers of the completed form.
         self._evaluate = evaluate
         self._variables = variables
         self._typed = typed
         self.nodes = self._layout(schema.fields)
-        self._all = [one for node in self.nodes for one in node.walk()]
+        self._all = [descendant for node in self.nodes for descendant in node.walk()]
         self._rows_of = {child.id: row for row in self._all if row.row for child in row.children}
 
     def walk(self) -> Iterator[Node]:
@@ -64,31 +64,37 @@ class Tree:
         return iter(self._all)
 
     def row_of(self, node: Node) -> Node | None:
-        """Return the row in which a field stands, None outside of lists."""
+        """Return the row that contains a field, or None if the field is not in a list."""
         return self._rows_of.get(node.id)
 
     def known(self) -> dict[str, list[str]]:
-        """Return what the inputs show before anything is typed."""
-        shown: dict[str, list[str]] = {}
+        """Return the values of the inputs before the user has entered anything."""
+        inputs: dict[str, list[str]] = {}
         for node in self.nodes:
-            shown |= self._shown(node, self._variables)
-        return shown
+            inputs |= self._shown(node, self._variables)
+        return inputs
 
     def in_scope(
         self, answers: Mapping[str, object], scope: Mapping[str, object]
     ) -> Iterator[tuple[Node, Mapping[str, object]]]:
-        """Yield all nodes with what expressions see there: in a row its answers, and as `previous` those before it."""
+        """Yield each node with its expression scope.
+
+        A row adds its own answers, and the preceding row's as `previous`.
+        """
         return _in_scope(self.nodes, answers, scope)
 
     def _layout(self, fields: tuple[Field, ...]) -> tuple[Node, ...]:
         return tuple(
-            Node(entry, self._rows(entry) if entry.type is FieldType.LIST else self._layout(entry.children))
-            for entry in fields
+            Node(
+                form_field,
+                self._rows(form_field) if form_field.type is FieldType.LIST else self._layout(form_field.children),
+            )
+            for form_field in fields
         )
 
     def _rows(self, parent: Field) -> tuple[Node, ...]:
-        # A row that says its place keeps it when others are taken out: what was typed there stays with it.
-        base = {f"s{row.get('row_place', place)}": row for place, row in enumerate(self._base_rows(parent))}
+        # A row with `row_place` keeps its ID when other rows are removed, so its input stays attached to it.
+        base = {f"s{row.get('row_place', index)}": row for index, row in enumerate(self._base_rows(parent))}
         ids = list(base)
         if self._typed is not None and (not parent.fixed_rows or self._answered):
             ids = typed_rows(parent, self._typed)
@@ -97,43 +103,51 @@ class Tree:
         return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
 
     @staticmethod
-    def _row(parent: Field, row: str, began: Mapping[str, object]) -> Node:
-        return Node(parent, tuple(Node(child.in_row(parent, row)) for child in parent.children), row=row, base=began)
+    def _row(parent: Field, row: str, initial_data: Mapping[str, object]) -> Node:
+        return Node(
+            parent, tuple(Node(child.in_row(parent, row)) for child in parent.children), row=row, base=initial_data
+        )
 
     def _base_rows(self, parent: Field) -> list[Mapping[str, object]]:
-        found: object = None
+        source_rows: object = None
         if parent.source:
-            found = self._evaluate(parent.source.removeprefix("="), self._variables)
-        if (found is None and not parent.fixed_rows) or (self._answered and parent.key in self._variables):
-            found = self._variables.get(parent.key)
-        rows = found if isinstance(found, (list, tuple)) else []
+            source_rows = self._evaluate(parent.source.removeprefix("="), self._variables)
+        if (source_rows is None and not parent.fixed_rows) or (self._answered and parent.key in self._variables):
+            source_rows = self._variables.get(parent.key)
+        rows = source_rows if isinstance(source_rows, (list, tuple)) else []
         return [row if isinstance(row, Mapping) else {} for row in rows]
 
     def _shown(self, node: Node, scope: Mapping[str, object]) -> dict[str, list[str]]:
-        entry = node.field
-        shown: dict[str, list[str]] = {}
-        if entry.type is FieldType.LIST and not node.row:
-            shown[f"{entry.name}:row"] = [child.row for child in node.children]
-        elif entry.type not in WITHOUT_VALUE and entry.type is not FieldType.LIST and self._begins_filled(entry):
-            shown |= show_value(entry, self.first_value(entry, scope))
+        form_field = node.field
+        inputs: dict[str, list[str]] = {}
+        if form_field.type is FieldType.LIST and not node.row:
+            inputs[f"{form_field.name}:row"] = [child.row for child in node.children]
+        elif (
+            form_field.type not in WITHOUT_VALUE
+            and form_field.type is not FieldType.LIST
+            and self._begins_filled(form_field)
+        ):
+            inputs |= show_value(form_field, self.first_value(form_field, scope))
         for child in node.children:
-            shown |= self._shown(child, node.base if node.row else scope)
-        return shown
+            inputs |= self._shown(child, node.base if node.row else scope)
+        return inputs
 
-    def _begins_filled(self, entry: Field) -> bool:
-        """Tell whether a field may show something before anything is typed. Decisions and claims start empty."""
-        return self._answered or not (entry.outcome or is_decision(entry) or entry.mark_all or entry.is_declaration)
+    def _begins_filled(self, form_field: Field) -> bool:
+        """Return whether a field may be prefilled. Decisions and declarations start empty."""
+        return self._answered or not (
+            form_field.outcome or is_decision(form_field) or form_field.mark_all or form_field.is_declaration
+        )
 
-    def first_value(self, entry: Field, scope: Mapping[str, object]) -> object:
-        """Return what a field holds before anything is typed."""
-        value = scope.get(entry.key)
-        if value is None and entry.source:
-            value = self._evaluate(entry.source.removeprefix("="), {**self._variables, **scope})
-        return entry.default if value is None else value
+    def first_value(self, form_field: Field, scope: Mapping[str, object]) -> object:
+        """Return the initial value of a field from its variable, its source expression or its default."""
+        value = scope.get(form_field.key)
+        if value is None and form_field.source:
+            value = self._evaluate(form_field.source.removeprefix("="), {**self._variables, **scope})
+        return form_field.default if value is None else value
 
 
 def typed_rows(parent: Field, typed: Raw) -> list[str]:
-    """Return the rows that were sent of a list."""
+    """Return the submitted row IDs of a list."""
     return [row for row in typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MOST_READ]
 
 
@@ -143,7 +157,7 @@ def _in_scope(
     previous: object = None
     for node in nodes:
         row = answers.get(node.id) if node.row else None
-        inner = {**scope, **row, "previous": previous} if isinstance(row, Mapping) else scope
-        yield node, inner
-        yield from _in_scope(node.children, answers, inner)
+        node_scope = {**scope, **row, "previous": previous} if isinstance(row, Mapping) else scope
+        yield node, node_scope
+        yield from _in_scope(node.children, answers, node_scope)
         previous = row

@@ -1,4 +1,4 @@
-"""The texts of a form with their expressions filled in, as people read values."""
+"""Evaluates the expressions in a form's texts and formats the results for display."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 
 
 def filled_text(evaluate: Evaluate, text: str, variables: Mapping[str, object]) -> str:
-    """Return a text that is an expression, or holds some in double braces."""
+    """Render a text that is an expression or contains expressions in double braces."""
     if text.startswith("="):
         return spoken(evaluate(text[1:], variables))
     return _PLACEHOLDER.sub(lambda match: spoken(evaluate(match[1].strip(), variables)), clean_text(text))
 
 
 def spoken(value: object) -> str:
-    """Return a value as people read it: dates in the Buddhist era."""
+    """Format a value for display, with dates in the Buddhist Era."""
     if isinstance(value, dt.datetime):
         return date_time(value)
     if isinstance(value, dt.date):

@@ -8,20 +8,26 @@ from web.core.task_forms.field_tree import MAX_ROWS
 from web.core.task_forms.schema import Field, FieldType
 
 
-def too_many_rows(entry: Field, count: int) -> str:
+def too_many_rows(form_field: Field, count: int) -> str:
     """Return the error for a list that exceeds the limit."""
-    facts = {"label": entry.label, "count": f"{count:,}", "limit": f"{MAX_ROWS:,}"}
-    return str(_("“%(label)s” has %(count)s rows, but the limit is %(limit)s. Remove or combine some.", **facts))
+    placeholders = {"label": form_field.label, "count": f"{count:,}", "limit": f"{MAX_ROWS:,}"}
+    return str(_("“%(label)s” has %(count)s rows, but the limit is %(limit)s. Remove or combine some.", **placeholders))
 
 
-def missing_message(entry: Field) -> str:
+def missing_message(form_field: Field) -> str:
     """Return the error for a required field that is empty."""
-    if entry.outcome:
+    if form_field.outcome:
         return str(_("Choose a decision."))
-    if entry.is_declaration:
-        return str(_("Answer yes or no: “%(label)s”.", label=entry.label))
-    if entry.type is FieldType.CHECKBOX:
-        return str(_("Tick “%(label)s” to continue.", label=entry.label))
-    if entry.type in {FieldType.RADIO, FieldType.SELECT, FieldType.CHECKLIST, FieldType.REFERENCE, FieldType.SEARCH}:
-        return str(_("Choose %(label)s.", label=entry.label))
-    return str(_("Enter %(label)s.", label=entry.label))
+    if form_field.is_declaration:
+        return str(_("Answer yes or no: “%(label)s”.", label=form_field.label))
+    if form_field.type is FieldType.CHECKBOX:
+        return str(_("Tick “%(label)s” to continue.", label=form_field.label))
+    if form_field.type in {
+        FieldType.RADIO,
+        FieldType.SELECT,
+        FieldType.CHECKLIST,
+        FieldType.REFERENCE,
+        FieldType.SEARCH,
+    }:
+        return str(_("Choose %(label)s.", label=form_field.label))
+    return str(_("Enter %(label)s.", label=form_field.label))

@@ -1,4 +1,4 @@
-"""Numbers as people type them: digits of both kinds, blanks, commas between thousands, a unit; nothing is guessed."""
+"""Normalises typed numbers with Thai or Arabic digits, spaces, thousands separators and units, without guessing."""
 
 from __future__ import annotations
 
@@ -38,60 +38,64 @@ _BEHIND: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
 
 
 def plain_figures(typed: str, unit: str = "") -> str:
-    """Return a text with its numbers as programs write them, without the unit that stands behind them."""
-    text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
+    """Return a text with its numbers in machine-readable form and without their trailing unit."""
+    text = _GROUPED.sub(lambda match: re.sub("[, ]", "", match[0]), " ".join(typed.translate(_SIGNS).split()))
     if money := _MONEY.fullmatch(unit):
-        return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(_NO_SATANG.sub("", text)))
+        return _AMOUNT.sub(lambda match: _amount(match, _times(money[1])), _whole_span(_NO_SATANG.sub("", text)))
     if unit == SATANG and BAHT in text:
-        return _AMOUNT.sub(lambda found: _amount(found, Decimal("0.01")), _whole_span(text))
+        return _AMOUNT.sub(lambda match: _amount(match, Decimal("0.01")), _whole_span(text))
     if _kind_of_days(unit):
         return _in_days(text, unit)
     return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
 
 
 def other_unit(typed: str, unit: str) -> str:
-    """Return the unit behind a number where it is not the one that is counted; else nothing."""
-    found = _BEHIND.fullmatch(plain_figures(typed))
-    said = found[1].lower() if found else ""
+    """Return the unit typed after a number if it differs from the field's unit, otherwise ""."""
+    match = _BEHIND.fullmatch(plain_figures(typed))
+    typed_unit = match[1].lower() if match else ""
     duration, kind = read_duration(typed), _kind_of_days(unit)
     if duration and kind:
-        return "" if duration.kind in {"", kind} and read_duration(typed, exact=True) else said or typed.strip()
-    return said if unit and (duration or said in _KNOWN) and said != unit and not _same_days(said, unit) else ""
+        return "" if duration.kind in {"", kind} and read_duration(typed, exact=True) else typed_unit or typed.strip()
+    return (
+        typed_unit
+        if unit and (duration or typed_unit in _KNOWN) and typed_unit != unit and not _same_days(typed_unit, unit)
+        else ""
+    )
 
 
 def unit_in(label: str) -> str:
-    """Return the unit that the name of a number says, such as `จำนวนวัน`; empty where it says none."""
+    """Return the unit that a label implies, such as days for `จำนวนวัน`, or "" if there is none."""
     if money := _MONEY.search(label):
         return money[0]
     if SATANG in label:
         return SATANG
-    days = found[0] if (found := _ENGLISH_DAYS.search(label.lower())) else ""
+    days = match[0] if (match := _ENGLISH_DAYS.search(label.lower())) else ""
     return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), days)
 
 
 def with_commas(text: str) -> str:
-    """Return a text with commas between the thousands of its numbers; those of four digits may be years."""
-    return re.sub(r"(?<!\d)(?<!\d\.)[1-9]\d{4,39}(?!\d)", lambda found: f"{int(found[0]):,}", text)
+    """Add thousands separators to the numbers in a text. Four-digit numbers are skipped, as they may be years."""
+    return re.sub(r"(?<!\d)(?<!\d\.)[1-9]\d{4,39}(?!\d)", lambda match: f"{int(match[0]):,}", text)
 
 
 def _kind_of_days(unit: str) -> str:
-    """Return whether a field with this unit counts working or calendar days; empty if it counts something else."""
-    one = read_duration(f"1 {unit}") if unit.strip() else None
-    return (one.kind or CALENDAR) if one and one.days == 1 else ""
+    """Return the kind of days (working or calendar) that a unit counts, or "" for other units."""
+    duration = read_duration(f"1 {unit}") if unit.strip() else None
+    return (duration.kind or CALENDAR) if duration and duration.days == 1 else ""
 
 
-def _same_days(said: str, unit: str) -> bool:
-    """Tell whether a typed word means the days that a field counts."""
+def _same_days(typed_unit: str, unit: str) -> bool:
+    """Return whether a typed unit means the same kind of days as the field's unit."""
     kind = _kind_of_days(unit)
-    return bool(kind) and read_duration(f"1 {said}") in {Duration(1), Duration(1, kind)}
+    return bool(kind) and read_duration(f"1 {typed_unit}") in {Duration(1), Duration(1, kind)}
 
 
 def _in_days(text: str, unit: str) -> str:
-    """Convert a duration to the field's days. A range or a comparison only loses the words that mean those days."""
+    """Convert a duration to the field's days. In a range or comparison, only remove the matching unit words."""
     duration = read_duration(text, exact=True)
     if duration and duration.kind in {"", _kind_of_days(unit)}:
         return str(duration.days)
-    return _WORDS_AFTER_NUMBER.sub(lambda found: "" if _same_days(found[1], unit) else found[0], text)
+    return _WORDS_AFTER_NUMBER.sub(lambda match: "" if _same_days(match[1], unit) else match[0], text)
 
 
 def _times(words: str) -> int:
@@ -99,17 +103,17 @@ def _times(words: str) -> int:
 
 
 def _whole_span(text: str) -> str:
-    """Return `50–100 ล้าน` with the word behind both numbers; in `500000–2 ล้าน` it cannot be meant for the first."""
+    """Apply the unit in `50–100 ล้าน` (million) to both ends, unless the first is larger, as in `500000–2 ล้าน`."""
     span = _SPAN.fullmatch(text)
     if span is None or Decimal(span[1]) > Decimal(span[3]):
         return text
     return f"{span[1]}{span[4]}{span[2]}{span[3]}{span[4]}"
 
 
-def _amount(found: re.Match[str], unit: int | Decimal) -> str:
-    """Return `2 ล้าน 5 แสน` as a number of a unit; it stays as it is unless each word is less than the one before."""
-    terms = [(Decimal(figure), _times(words)) for figure, words in _TERM.findall(found["terms"] or "")]
+def _amount(match: re.Match[str], unit: int | Decimal) -> str:
+    """Convert an amount such as `2 ล้าน 5 แสน` to the given unit. It is unchanged unless the multipliers descend."""
+    terms = [(Decimal(figure), _times(words)) for figure, words in _TERM.findall(match["terms"] or "")]
     if any(first[1] <= second[1] for first, second in pairwise(terms)):
-        return found[0]
-    baht = sum((figure * times for figure, times in terms), Decimal(found["baht"] or 0))
+        return match[0]
+    baht = sum((figure * multiplier for figure, multiplier in terms), Decimal(match["baht"] or 0))
     return format_trimmed(baht / unit, grouped=False)

@@ -1,4 +1,4 @@
-"""Regular expressions that administrators write into forms, held to a shape that cannot run away on hostile input."""
+"""Restricts the regular expressions that administrators write in forms, to prevent catastrophic backtracking."""
 
 from __future__ import annotations
 
@@ -29,16 +29,18 @@ class SafePattern:
         """Check and compile a pattern.
 
         Raises:
-            UnsafePattern: It is too long, repeats a group, looks around, refers back, or repeats too often.
+            UnsafePattern: The pattern is too long, or has a repeated group, a lookaround, a backreference or too many
+                repetitions.
         """
         if len(text) > MAX_PATTERN:
             raise UnsafePattern(f"Expected a pattern of at most {MAX_PATTERN} characters, but it has {len(text)}.")
-        plain = re.sub(r"(?<!\\)\[(?:\\.|[^\]\\])*\]", "x", text)  # inside brackets nothing repeats
-        if _REPEATED_GROUP.search(plain) or _LOOK_OR_BACK.search(plain):
+        # Character classes hold no quantifiers.
+        without_classes = re.sub(r"(?<!\\)\[(?:\\.|[^\]\\])*\]", "x", text)
+        if _REPEATED_GROUP.search(without_classes) or _LOOK_OR_BACK.search(without_classes):
             raise UnsafePattern(
                 f"Expected a pattern without repeated groups, look-around or back references, but: {text}"
             )
-        if len(_REPEAT.findall(plain)) > MAX_REPEATS:
+        if len(_REPEAT.findall(without_classes)) > MAX_REPEATS:
             raise UnsafePattern(f"Expected at most {MAX_REPEATS} repetitions in a pattern, but found more: {text}")
         try:
             return cls(text, re.compile(text))
@@ -46,5 +48,5 @@ class SafePattern:
             raise UnsafePattern(f"Expected a regular expression, but {error}: {text}") from error
 
     def matches(self, value: str) -> bool:
-        """Tell whether the whole text matches; a text longer than any code or number we ask for does not."""
+        """Return whether the whole text matches. A text longer than `MAX_TEXT` never does."""
         return len(value) <= MAX_TEXT and self.compiled.fullmatch(value) is not None

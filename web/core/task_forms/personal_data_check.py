@@ -1,4 +1,4 @@
-"""Asks about a text that partners will read, where it holds a number of a person or the name of one who came."""
+"""Warns if a text that partners will read contains a person's number or the name of an attendee."""
 
 from __future__ import annotations
 
@@ -12,36 +12,36 @@ from web.core.task_forms.field_tree import Tree
 from workflows.plans.access.partner_masking import Veil
 
 FOR_PARTNERS: Final = "texts_for_partners"
-"""The variable by which a room has this asked in any version of a form; see `for_partners`."""
-_NAMING: Final = frozenset({"speaker", "name"})  # the fields in which the form itself takes names down
+"""The variable through which a package enables this check in any version of a form. See `for_partners`."""
+_NAMING: Final = frozenset({"speaker", "name"})  # The fields in which the form itself records names.
 
 
 def for_partners(keys: Collection[str], names: Collection[str], office: str = "") -> dict[str, Collection[str]]:
-    """Return that partners read the fields with these keys, which names are on record, and which office writes."""
+    """Return the check's settings: the fields that partners read, the recorded names and the author's office."""
     return {"keys": list(keys), "names": list(names), "office": office}
 
 
 def naming_people(
     tree: Tree, answers: Mapping[str, object], scope: Mapping[str, object]
 ) -> Iterator[tuple[str, Doubt]]:
-    """Yield a question for each such text, by node."""
-    known = scope.get(FOR_PARTNERS)
-    if not isinstance(known, Mapping):
+    """Yield the node ID and a warning for each text that identifies a person or the author's office."""
+    settings = scope.get(FOR_PARTNERS)
+    if not isinstance(settings, Mapping):
         return
-    typed = [(node, said) for node in tree.walk() if isinstance(said := answers.get(node.id), str)]
-    veil = Veil([*known["names"], *(said for node, said in typed if node.field.key in _NAMING)])
-    for node, said in (one for one in typed if one[0].field.key in known["keys"]):
-        if known["office"] and known["office"] in said:
-            told = _(
+    text_answers = [(node, answer) for node in tree.walk() if isinstance(answer := answers.get(node.id), str)]
+    mask = Veil([*settings["names"], *(answer for node, answer in text_answers if node.field.key in _NAMING)])
+    for node, answer in (one for one in text_answers if one[0].field.key in settings["keys"]):
+        if settings["office"] and settings["office"] in answer:
+            message = _(
                 "Other partners will read “%(office)s” in this text, and so know whose it is. To prevent that, reword"
                 " it.",
-                office=known["office"],
+                office=settings["office"],
             )
-            yield node.id, doubt(node.id, None, told, refuses=False)
-        elif found := veil.found(said):
-            told = _(
+            yield node.id, doubt(node.id, None, message, refuses=False)
+        elif masked_parts := mask.found(answer):
+            message = _(
                 "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
                 "reword it.",
-                found="”, “".join(found),
+                found="”, “".join(masked_parts),
             )
-            yield node.id, doubt(node.id, None, told, refuses=False)
+            yield node.id, doubt(node.id, None, message, refuses=False)

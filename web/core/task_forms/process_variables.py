@@ -1,4 +1,4 @@
-"""Variables of a run in words, and the reading of what an administrator types as a value of one."""
+"""Formats the variables of a process instance for display, and parses the values that administrators enter."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_plain, format_trimmed
 from workflows.imports.readers.values.dates import read_date
 
-_SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # no day is so high
+_SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # 40 to 99 cannot be a day of the month.
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
-_SHOWN: Final = 200  # characters; longer values are folded
+_SHOWN: Final = 200  # Values with more characters are collapsed.
 _CUT: Final = "…"
 _ITEM_COST: Final = 10  # the characters that are counted for the markup of one item
-_ROW_COST: Final = 50  # the same for a variable, which has a table row of its own
+_ROW_COST: Final = 50  # the characters that are counted for the table row of one variable
 
 
 class ValueKind(StrEnum):
-    """How a value is typed; what has no field of its own is written in FEEL."""
+    """The input type of a value. Values without a dedicated input are written in FEEL."""
 
     TEXT = "text"
     NUMBER = "number"
@@ -72,7 +72,7 @@ class UnreadableValue(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Variable:
-    """A variable as it is shown."""
+    """A process variable prepared for display."""
 
     name: str
     type_name: str
@@ -80,17 +80,17 @@ class Variable:
 
     @property
     def text(self) -> str:
-        """The value in words."""
+        """The value formatted for display."""
         return _shown(self.value)
 
     @property
     def is_long(self) -> bool:
-        """Whether a page folds the value."""
+        """Whether the page collapses the value."""
         return len(self.text) > _SHOWN
 
     @property
     def kind(self) -> ValueKind:
-        """How the value is typed."""
+        """The input type for editing the value."""
         return _as_typed(self.value)[0]
 
     @property
@@ -113,7 +113,7 @@ class Excerpt:
 
     def texts(self, texts: Sequence[str]) -> list[str]:
         """Return the texts that fit, with long ones shortened."""
-        return [str(one) for one in self._list(texts, max(0, self._left - self._longest))]
+        return [str(text) for text in self._list(texts, max(0, self._left - self._longest))]
 
     def text(self, text: str) -> str:
         """Return the beginning of a long text. It does not count towards the limit."""
@@ -122,13 +122,13 @@ class Excerpt:
         self.is_cut = True
         return text[: self._longest] + _CUT
 
-    def _value(self, value: object, floor: int) -> object:
-        """Shorten a value, and stop when only `floor` characters are left."""
+    def _value(self, value: object, reserve: int) -> object:
+        """Shorten a value, and stop when only `reserve` characters are left."""
         self._left -= _ITEM_COST
         if isinstance(value, Mapping):
-            return self._mapping(value, floor)
+            return self._mapping(value, reserve)
         if isinstance(value, list | tuple):
-            return self._list(value, floor)
+            return self._list(value, reserve)
         if isinstance(value, str):
             value = self.text(value)
         self._left -= len(_shown(value))
@@ -136,24 +136,24 @@ class Excerpt:
 
     def _mapping(self, values: Mapping[str, object], floor: int, cost: int = _ITEM_COST) -> dict[str, object]:
         """Keep the shortest values first, so that long ones cannot displace them. The result has the given order."""
-        kept: dict[str, tuple[str, object]] = {}
-        for name in sorted(values, key=lambda one: len(one) + _size(values[one], self._longest)):
+        shortened: dict[str, tuple[str, object]] = {}
+        for name in sorted(values, key=lambda key: len(key) + _size(values[key], self._longest)):
             if self._left <= floor:
                 self.is_cut = True
                 break
-            shown = self.text(name)
-            self._left -= len(shown) + cost
-            kept[name] = shown, self._value(values[name], max(floor, self._left - self._longest))
-        return dict(kept[name] for name in values if name in kept)
+            short_name = self.text(name)
+            self._left -= len(short_name) + cost
+            shortened[name] = short_name, self._value(values[name], max(floor, self._left - self._longest))
+        return dict(shortened[name] for name in values if name in shortened)
 
-    def _list(self, items: Sequence[object], floor: int) -> list[object]:
-        kept: list[object] = []
+    def _list(self, items: Sequence[object], reserve: int) -> list[object]:
+        shortened: list[object] = []
         for item in items:
-            if self._left <= floor:
+            if self._left <= reserve:
                 self.is_cut = True
-                return [*kept, _CUT]
-            kept.append(self._value(item, floor))
-        return kept
+                return [*shortened, _CUT]
+            shortened.append(self._value(item, reserve))
+        return shortened
 
 
 def _size(value: object, limit: int) -> int:
@@ -175,15 +175,15 @@ def _size(value: object, limit: int) -> int:
 
 
 def described(variables: Mapping[str, object]) -> list[Variable]:
-    """Return variables by name, in words."""
+    """Return the variables prepared for display, sorted by name."""
     return [_describe(name, variables[name]) for name in sorted(variables)]
 
 
 def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> object:
-    """Return the value that a person typed; `evaluate` answers FEEL.
+    """Parse a value that a user entered. `evaluate` evaluates a FEEL expression.
 
     Raises:
-        UnreadableValue: The text is none of this kind.
+        UnreadableValue: The text is not a valid value of this kind.
     """
     stripped = text.strip()
     if kind == ValueKind.TEXT:
@@ -205,8 +205,10 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
 
 
 def feel_text(value: object) -> str:
-    """Return a value as FEEL would write it, so that reading it again gives the same."""
-    return next((write(value) for known, write in _WRITERS if isinstance(value, known)), f'duration("{value}")')
+    """Return a FEEL literal that evaluates to the value."""
+    return next(
+        (write(value) for value_type, write in _WRITERS if isinstance(value, value_type)), f'duration("{value}")'
+    )
 
 
 def _moment(value: dt.datetime | dt.time) -> str:
@@ -231,13 +233,18 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
     (dt.date, lambda value: f'date("{value.isoformat()}")'),
     (dt.time, lambda value: f'time("{_moment(value)}")'),
     (dt.timedelta, _duration),
-    (Mapping, lambda value: f"{{{', '.join(f'{feel_text(str(k))}: {feel_text(part)}' for k, part in value.items())}}}"),
+    (
+        Mapping,
+        lambda value: f"{{{', '.join(f'{feel_text(str(key))}: {feel_text(part)}' for key, part in value.items())}}}",
+    ),
     (Sequence, lambda value: f"[{', '.join(map(feel_text, value))}]"),
 )
 
 
 def _describe(name: str, value: object) -> Variable:
-    type_name = next((words for known, words in _TYPE_NAMES if isinstance(value, known)), _l("duration or other"))
+    type_name = next(
+        (label for value_type, label in _TYPE_NAMES if isinstance(value, value_type)), _l("duration or other")
+    )
     return Variable(name, str(type_name), value)
 
 
@@ -266,11 +273,11 @@ def _as_typed(value: object) -> tuple[ValueKind, str]:
 
 
 def _number(text: str) -> int | Decimal:
-    plain = text.replace(",", "")
+    ungrouped = text.replace(",", "")
     try:
-        number = Decimal(plain)
+        number = Decimal(ungrouped)
     except InvalidOperation as error:
         raise UnreadableValue(_("Enter a number, using digits and at most one decimal point.")) from error
     if not number.is_finite():
         raise UnreadableValue(_("Enter a number, using digits and at most one decimal point."))
-    return int(plain) if plain.lstrip("+-").isdecimal() else number
+    return int(ungrouped) if ungrouped.lstrip("+-").isdecimal() else number

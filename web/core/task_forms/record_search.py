@@ -1,4 +1,4 @@
-"""A field that searches among records, as people are, of which there are more than a page could list."""
+"""A search field for choosing among records, such as people, that are too numerous to list on a page."""
 
 from __future__ import annotations
 
@@ -16,39 +16,39 @@ LONGEST = 100
 
 @dataclass(frozen=True, slots=True)
 class Hits:
-    """What was found; `more` tells that other words would show more."""
+    """The results of a search. `more` is true if there are further matches that are not listed."""
 
     options: tuple[Option, ...] = ()
     more: bool = False
-    closed: bool = False  # there is nobody else whom other words could show
-    left_out: str = ""  # what was meant perhaps and cannot be chosen, with the reason
+    closed: bool = False  # No other query could find anyone else.
+    left_out: str = ""  # Explains why a likely match cannot be chosen.
 
 
 class Records(Protocol):
-    """Knows the records, and which of them can be chosen here."""
+    """A searchable set of records that knows which of them can be chosen in this field."""
 
     @property
     def sealed(self) -> str:
-        """Which records can be chosen, as the page's script sends it along with what is typed."""
+        """A token that identifies the selectable records. The page's script sends it with each query."""
         ...
 
     @property
     def sought(self) -> str:
-        """By what they are found, in words."""
+        """A description of the attributes by which records can be searched."""
         ...
 
     def find(self, text: str) -> Hits:
-        """Return the records that have what was typed; before anything is typed, the likely ones."""
+        """Return the records that match the text, or the likely choices if the text is empty."""
         ...
 
     def chosen(self, code: str) -> Option | None:
-        """Return a record that was chosen, None where it cannot be."""
+        """Return the option for a chosen record, or None if that record cannot be chosen."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class Lookup:
-    """Where a search stands: what is typed, what is chosen, what there is to choose from, and what is still to do."""
+    """The state of a search field: its query, selection, results and, in `wrong`, a message for the user."""
 
     records: Records
     text: str = ""
@@ -56,14 +56,14 @@ class Lookup:
     hits: Hits = Hits()
     wrong: str = ""
     searched: bool = False
-    """The page was sent for searching only: nothing else is wrong with it yet."""
+    """Whether the form was submitted only to search, so that other errors are not yet reported."""
 
     @property
     def value(self) -> object:
-        """The value of what was chosen.
+        """The value of the selected option.
 
         Raises:
-            Wrong: Something is still to be chosen.
+            Wrong: The user still has to choose a record.
         """
         if self.wrong:
             raise Wrong(self.wrong)
@@ -71,7 +71,7 @@ class Lookup:
 
 
 def look_up(records: Records, name: str, typed: Raw, *, label: str) -> Lookup:
-    """Return where the search of a field of this name stands, from what its inputs sent."""
+    """Return the state of the named search field from its submitted inputs."""
     code = next((code for code in reversed(typed.get(name, ())) if code), "")
     text = clean_text("".join(typed.get(f"{name}:text", ())[:1]))[:LONGEST]
     chosen = records.chosen(code) if code else None
@@ -82,18 +82,18 @@ def look_up(records: Records, name: str, typed: Raw, *, label: str) -> Lookup:
         return Lookup(records, chosen.label, chosen)
     hits = records.find(text)
     if code:
-        wrong = _("%(label)s: this choice is not possible here. Choose another.", label=label)
-        return Lookup(records, text, None, hits, wrong)
+        message = _("%(label)s: this choice is not possible here. Choose another.", label=label)
+        return Lookup(records, text, None, hits, message)
     if not text:
         return Lookup(records, hits=hits)
-    meant = [option for option in hits.options if option.label == text]
-    if len(meant) == 1 and not hits.more:
-        return Lookup(records, text, meant[0])
+    exact_matches = [option for option in hits.options if option.label == text]
+    if len(exact_matches) == 1 and not hits.more:
+        return Lookup(records, text, exact_matches[0])
     return Lookup(records, text, None, hits, said(hits, text))
 
 
 def said(hits: Hits, text: str) -> str:
-    """Return in words what was found by a text, what could not be chosen, and what to do now."""
+    """Return a message about the search results, any unavailable matches and the next step."""
     if hits.left_out:
         return " ".join([hits.left_out, *([_found(hits, text)] if hits.options else [])])
     return _found(hits, text)

@@ -1,4 +1,4 @@
-"""A form as plain values: its fields, their choices, and the names under which a browser sends them."""
+"""The data model of a form: its fields, their options and their HTML input names."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from web.core.task_forms.checks import Check
 from web.core.task_forms.date_limits import Limit
 from web.core.task_forms.patterns import SafePattern
 
-CHOSEN = "chosen"  # part of the name under which a page keeps which button of an outcome was pressed last
-_APART = 1_000  # more than a form has fields
+CHOSEN = "chosen"  # The input name suffix that remembers which outcome button was pressed last.
+_APART = 1_000  # Larger than the number of fields in any form.
 
 
 class FormSchemaError(Exception):
@@ -23,7 +23,7 @@ class FormSchemaError(Exception):
 
 
 class FieldType(StrEnum):
-    """The component types of form-js that are shown."""
+    """The supported form-js component types."""
 
     TEXTFIELD = "textfield"
     TEXTAREA = "textarea"
@@ -36,8 +36,8 @@ class FieldType(StrEnum):
     TEXT = "text"
     GROUP = "group"
     LIST = "dynamiclist"
-    REFERENCE = "reference"  # ours: a textfield with saanphaen.reference, a choice among records of the plan
-    SEARCH = "search"  # ours, of pages only: a textfield with saanphaen.search, a choice among any number of records
+    REFERENCE = "reference"  # Extension: a textfield with saanphaen.reference, to choose a plan's record.
+    SEARCH = "search"  # Extension for page forms: a textfield with saanphaen.search, to search for a record.
 
 
 WITHOUT_VALUE = frozenset({FieldType.TEXT, FieldType.GROUP})
@@ -45,14 +45,14 @@ WITHOUT_VALUE = frozenset({FieldType.TEXT, FieldType.GROUP})
 
 @dataclass(frozen=True, slots=True)
 class Option:
-    """One choice; `value` is what becomes the variable, `code` what stands in HTML."""
+    """One option of a choice. `value` is stored in the variable, and `code` appears in the HTML."""
 
     label: str
     value: object
-    explain: str = ""  # for an outcome: what will happen
+    explain: str = ""  # Describes the consequences of an outcome.
     reason_required: bool = False
-    quiet: bool = False  # for an outcome: not the usual way, shown less loudly
-    also: tuple[str, ...] = ()  # other words for it in what is pasted
+    quiet: bool = False  # Marks an unusual outcome, whose button is less prominent.
+    also: tuple[str, ...] = ()  # Synonyms that are recognised in pasted text.
     original: Option | None = None  # set on a translated option
 
     @property
@@ -84,42 +84,42 @@ class Field:
     pattern: SafePattern | None = None
     pattern_message: str = ""
     text_kind: str = ""  # email or phone
-    subtype: str = "date"  # of datetime: date, time, datetime
-    limits: tuple[Limit, ...] = ()  # of a date
+    subtype: str = "date"  # For datetime fields: date, time or datetime.
+    limits: tuple[Limit, ...] = ()  # The allowed range of a date.
     tells_day_off: bool = False
     options: tuple[Option, ...] = ()
     options_key: str = ""  # a variable that holds the options
     options_expression: str = ""
     reference: str = ""  # kind of record to choose from
     search: str = ""  # kind of record to search among
-    widget: str = ""  # of a text: the kind of widget that takes its place, with the text as its label
+    widget: str = ""  # The kind of widget that replaces a text component and uses the text as its label.
     default: object = None
     readonly: bool = False
     prefix: str = ""
     unit: str = ""
-    hide: str = ""  # FEEL; true hides
-    outcome: bool = False  # its options are the buttons at the end
-    reason_key: str = ""  # of an outcome, or a choice in a row: the field that holds the reason
-    source: str = ""  # FEEL for what is filled in at first; of a list: its rows
-    fixed_rows: bool = False  # of a list: rows come from the source only
-    others: str = ""  # of a table with fixed rows: the key of the table that takes pasted names which are none of them
-    ordered: bool = False  # of a list: its rows can change places
-    keep: tuple[str, ...] = ()  # of a list: keys of the source's rows handed back without being shown
-    pasted: bool = False  # of a list: lines of a table can be pasted into it
-    table: bool = False  # of a list: one line for a row
-    several: bool = False  # of a table: several rows can be answered at once
-    mark_all: Option | None = None  # of a choice in a list: the label and value of a button for all unanswered rows
-    is_declaration: bool = False  # a yes or no that never starts with an earlier answer
-    checks: tuple[Check, ...] = ()  # what is asked about the answer, or refused
-    shown: bool = False  # shown as text, not asked; in a list also handed back unchanged
-    folded: bool = False  # behind a fold, for what is rarely needed
-    stays_folded: bool = False  # also where it is filled in
-    once_found: bool = False  # of pages only, in a group with a search: asked once somebody is chosen there
-    one_of: bool = False  # one of some fields is needed: none of them is optional by itself
+    hide: str = ""  # A FEEL condition that hides the field when true.
+    outcome: bool = False  # The options are the submit buttons at the end of the form.
+    reason_key: str = ""  # The key of the field with the reason for this outcome or row choice.
+    source: str = ""  # A FEEL expression for the initial value, or for the rows of a list.
+    fixed_rows: bool = False  # The list's rows come only from `source`.
+    others: str = ""  # The key of the table that receives pasted names which match none of the fixed rows.
+    ordered: bool = False  # The list's rows can be reordered.
+    keep: tuple[str, ...] = ()  # Keys of the source rows that a list returns without displaying them.
+    pasted: bool = False  # A table can be pasted into the list.
+    table: bool = False  # The list is displayed as a table.
+    several: bool = False  # Several rows of the table can be answered at once.
+    mark_all: Option | None = None  # The label and value of a button that sets this choice in unanswered rows.
+    is_declaration: bool = False  # A yes/no question that is never prefilled with an earlier answer.
+    checks: tuple[Check, ...] = ()  # Conditions that reject the answer or require confirmation.
+    shown: bool = False  # The field is display-only. In a list, its value is returned unchanged.
+    folded: bool = False  # The field is rarely needed and appears in a collapsed section.
+    stays_folded: bool = False  # The section stays collapsed even if the field is filled in.
+    once_found: bool = False  # In page forms, the field appears once its group's search has a selection.
+    one_of: bool = False  # One of several fields is required, so none of them is marked as optional.
     children: tuple[Field, ...] = ()
-    scope: str = ""  # of a field in a list: its list and row, as part of the name
+    scope: str = ""  # The list key and row ID of a field in a list, as part of its HTML name.
     original: Field | None = None  # set on a translated field
-    holds_name: bool = False  # it shows a name from the system, which is translated too
+    holds_name: bool = False  # The field shows a name from the system, which is translated too.
     name_prefix: str = "v:"  # This and the next five are set only by the declared forms of pages.
     input_name: str = ""  # the name of the input, if it is not the key
     input_id: str = ""
@@ -134,23 +134,23 @@ class Field:
 
     @property
     def name(self) -> str:
-        """The HTML name: any key is allowed, so it is quoted and set apart from our own fields."""
+        """The HTML name. Any key is allowed, so it is quoted and prefixed to avoid the page's other inputs."""
         return f"{self.name_prefix}{self.scope}{self.input_name or _quoted(self.key)}"
 
     @property
     def html_id(self) -> str:
         """The HTML id."""
         row = self.scope.split(":")[1] if self.scope else ""
-        own = self.input_id or f"field-{self.index}"
-        return f"{own}-{row}" if row else own
+        base_id = self.input_id or f"field-{self.index}"
+        return f"{base_id}-{row}" if row else base_id
 
     def in_row(self, parent: Field, row: str) -> Field:
-        """Return this field as it stands in one row of a list."""
+        """Return a copy of this field for one row of a list."""
         return replace(self, scope=f"{quote(parent.key, safe='')}:{row}:")
 
     @property
     def has_value(self) -> bool:
-        """Tell whether it contributes a variable."""
+        """Whether the field contributes a variable."""
         return self.type not in WITHOUT_VALUE and not self.readonly and not self.shown
 
     def names(self) -> tuple[str, ...]:
@@ -177,10 +177,10 @@ class FormSchema:
     id: str
     fields: tuple[Field, ...]
     submit_label: str = ""
-    confirm: str = ""  # what finishing the task will do, said before the button
+    confirm: str = ""  # Explains above the button what completing the task will do.
 
     def walk(self) -> Iterator[Field]:
-        """Return all fields, groups before their children; what is inside lists belongs to their rows."""
+        """Return all fields, with groups before their children. Fields inside lists are not included."""
         return iter(self._all)
 
     @cached_property
@@ -190,13 +190,13 @@ class FormSchema:
     @cached_property
     def names(self) -> frozenset[str]:
         """The HTML names of all fields outside of lists."""
-        return frozenset(name for entry in self._all for name in entry.names())
+        return frozenset(name for field in self._all for name in field.names())
 
     @cached_property
     def searched(self) -> frozenset[str]:
-        """The kinds of records among which its fields search, also those in lists."""
-        inside = (field for entry in self.walk() for field in (entry, *entry.children))
-        return frozenset(field.search for field in inside if field.search)
+        """The kinds of records that the form's search fields use, including those in lists."""
+        fields = (field for parent in self.walk() for field in (parent, *parent.children))
+        return frozenset(field.search for field in fields if field.search)
 
     @cached_property
     def outcome(self) -> Field | None:
@@ -205,10 +205,12 @@ class FormSchema:
 
 
 def set_apart(schema: FormSchema) -> FormSchema:
-    """Return a form whose fields have other ids in HTML, so that it can stand on a page beside another one."""
+    """Return the form with different HTML IDs, so that it can share a page with another form."""
 
     def renumbered(fields: tuple[Field, ...]) -> tuple[Field, ...]:
-        return tuple(replace(one, index=one.index + _APART, children=renumbered(one.children)) for one in fields)
+        return tuple(
+            replace(field, index=field.index + _APART, children=renumbered(field.children)) for field in fields
+        )
 
     return replace(schema, fields=renumbered(schema.fields))
 

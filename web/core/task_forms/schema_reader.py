@@ -1,4 +1,4 @@
-"""Reads the subset of the form-js JSON schema that task pages show; what it does not know it refuses by name."""
+"""Parses the supported subset of the form-js JSON schema, and rejects unsupported components by name."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ _OWN = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
 
 @lru_cache(maxsize=256)  # a form never changes within its version
 def parse_form(content: bytes | str) -> FormSchema:
-    """Read a form.
+    """Parse a form from JSON.
 
     Raises:
-        FormSchemaError: It is not JSON, or uses what the subset does not have.
+        FormSchemaError: The content is not JSON or uses an unsupported feature.
     """
     try:
         document = json.loads(content)
@@ -35,12 +35,12 @@ def parse_form(content: bytes | str) -> FormSchema:
         raise FormSchemaError("Expected an object with a list `components`, but there is none.")
     reader = _Reader()
     fields = reader.fields(document["components"], depth=0)
-    own = _mapping(document, "saanphaen")
+    extensions = _mapping(document, "saanphaen")
     form = FormSchema(
         id=_text(document, "id"),
         fields=fields,
-        submit_label=_text(own, "submitLabel"),
-        confirm=_text(own, "confirm"),
+        submit_label=_text(extensions, "submitLabel"),
+        confirm=_text(extensions, "confirm"),
     )
     _refuse_doubled(tuple(form.walk()))
     if len([field for field in form.walk() if field.outcome]) > 1:
@@ -49,38 +49,40 @@ def parse_form(content: bytes | str) -> FormSchema:
 
 
 class _Reader:
+    """Converts components to fields, numbering them and enforcing the size limits."""
+
     def __init__(self) -> None:
         self._count = 0
 
     def fields(self, components: list[object], *, depth: int) -> tuple[Field, ...]:
         if depth > MAX_DEPTH:
             raise FormSchemaError(f"Expected groups in at most {MAX_DEPTH} levels, but found more.")
-        found = []
+        fields = []
         for component in components:
             if not isinstance(component, dict):
                 raise FormSchemaError("Expected components to be objects, but found something else.")
             if component.get("type") in IGNORED_TYPES:
                 continue
-            found.append(self._field(component, depth=depth))
-        return tuple(found)
+            fields.append(self._field(component, depth=depth))
+        return tuple(fields)
 
     def _field(self, component: Mapping[str, object], *, depth: int) -> Field:
         self._count += 1
         if self._count > MAX_FIELDS:
             raise FormSchemaError(f"Expected at most {MAX_FIELDS} components, but found more.")
-        own = _mapping(component, "saanphaen")
-        kind = _type_of(component, own)
+        extensions = _mapping(component, "saanphaen")
+        kind = _type_of(component, extensions)
         key = _text(component, "path" if kind is FieldType.LIST else "key")
         if kind not in WITHOUT_VALUE and not key:
             raise FormSchemaError(f"Expected a key on every {kind}, but `{_text(component, 'label')}` has none.")
         index = self._count
         children = self._children(component, kind, depth)
         validate = _mapping(component, "validate")
-        look = _mapping(component, "appearance")
-        is_outcome = own.get("role") == "outcome" or (
-            key == "outcome" and kind in {FieldType.RADIO, FieldType.SELECT} and own.get("role") is None
+        appearance = _mapping(component, "appearance")
+        is_outcome = extensions.get("role") == "outcome" or (
+            key == "outcome" and kind in {FieldType.RADIO, FieldType.SELECT} and extensions.get("role") is None
         )
-        needs_reason = own.get("reasonRequiredFor")
+        needs_reason = extensions.get("reasonRequiredFor")
         return Field(
             index=index,
             type=kind,
@@ -94,39 +96,39 @@ class _Reader:
             maximum=_decimal(validate, "max"),
             decimal_digits=_whole(component, "decimalDigits"),
             pattern=_pattern(validate),
-            pattern_message=_text(own, "patternMessage"),
+            pattern_message=_text(extensions, "patternMessage"),
             text_kind=_text(validate, "validationType") if validate.get("validationType") in {"email", "phone"} else "",
             subtype=_text(component, "subtype") or "date",
-            limits=read_limits(own) + (NOT_PAST if component.get("disallowPassedDates") is True else ()),
-            tells_day_off=own.get("dayOff") is True,
+            limits=read_limits(extensions) + (NOT_PAST if component.get("disallowPassedDates") is True else ()),
+            tells_day_off=extensions.get("dayOff") is True,
             options=_options(component, needs_reason if isinstance(needs_reason, list) else []),
             options_key=_text(component, "valuesKey"),
             options_expression=_text(component, "valuesExpression"),
-            reference=_text(own, "reference"),
-            search=_text(own, "search"),
-            widget=_text(own, "widget") if kind is FieldType.TEXT else "",
+            reference=_text(extensions, "reference"),
+            search=_text(extensions, "search"),
+            widget=_text(extensions, "widget") if kind is FieldType.TEXT else "",
             default=component.get("defaultValue"),
             readonly=component.get("disabled") is True or component.get("readonly") is True,
-            prefix=_text(look, "prefixAdorner"),
-            unit=_text(look, "suffixAdorner"),
+            prefix=_text(appearance, "prefixAdorner"),
+            unit=_text(appearance, "suffixAdorner"),
             hide=_text(_mapping(component, "conditional"), "hide"),
             outcome=is_outcome,
-            reason_key=_text(own, "reason") or ("comment" if is_outcome else ""),
-            source=_text(own, "source"),
-            fixed_rows=own.get("fixedRows") is True,
-            others=_text(own, "others"),
-            ordered=own.get("ordered") is True,
-            keep=tuple(str(name) for name in keep) if isinstance(keep := own.get("keep"), list) else (),
-            pasted=own.get("paste", own.get("table") is True and own.get("several")) is True,
-            table=own.get("table") is True,
-            several=own.get("table") is True and own.get("several") is True,
+            reason_key=_text(extensions, "reason") or ("comment" if is_outcome else ""),
+            source=_text(extensions, "source"),
+            fixed_rows=extensions.get("fixedRows") is True,
+            others=_text(extensions, "others"),
+            ordered=extensions.get("ordered") is True,
+            keep=tuple(str(name) for name in keep) if isinstance(keep := extensions.get("keep"), list) else (),
+            pasted=extensions.get("paste", extensions.get("table") is True and extensions.get("several")) is True,
+            table=extensions.get("table") is True,
+            several=extensions.get("table") is True and extensions.get("several") is True,
             mark_all=_mark_all(component),
-            checks=read_checks(own.get("checks")),
-            shown=own.get("shown") is True,
-            folded=own.get("folded") in (True, "always"),
-            stays_folded=own.get("folded") == "always",
-            once_found=own.get("onceFound") is True,
-            one_of=own.get("oneOf") is True,
+            checks=read_checks(extensions.get("checks")),
+            shown=extensions.get("shown") is True,
+            folded=extensions.get("folded") in (True, "always"),
+            stays_folded=extensions.get("folded") == "always",
+            once_found=extensions.get("onceFound") is True,
+            one_of=extensions.get("oneOf") is True,
             children=children,
         )
 
@@ -138,8 +140,12 @@ class _Reader:
             raise FormSchemaError("Expected a group without `path` and with a list of components, but it differs.")
         children = self.fields(nested, depth=depth + 1)
         if kind is FieldType.LIST:
-            inside = {child.type for child in children}
-            if not children or inside & {FieldType.LIST, FieldType.GROUP} or any(child.outcome for child in children):
+            child_types = {child.type for child in children}
+            if (
+                not children
+                or child_types & {FieldType.LIST, FieldType.GROUP}
+                or any(child.outcome for child in children)
+            ):
                 raise FormSchemaError(
                     "Expected a list of plain fields, but it has none, or groups, lists or an outcome."
                 )
@@ -149,16 +155,16 @@ class _Reader:
 
 def _refuse_doubled(fields: tuple[Field, ...]) -> None:
     keys = [field.key for field in fields if field.type not in WITHOUT_VALUE]
-    doubled = {key for key in keys if keys.count(key) > 1}
-    if doubled:
-        raise FormSchemaError(f"Expected each key once, but found several times: {', '.join(sorted(doubled))}.")
+    duplicates = {key for key in keys if keys.count(key) > 1}
+    if duplicates:
+        raise FormSchemaError(f"Expected each key once, but found several times: {', '.join(sorted(duplicates))}.")
 
 
-def _type_of(component: Mapping[str, object], own: Mapping[str, object]) -> FieldType:
+def _type_of(component: Mapping[str, object], extensions: Mapping[str, object]) -> FieldType:
     name = str(component.get("type"))
-    if own.get("reference"):
+    if extensions.get("reference"):
         return FieldType.REFERENCE
-    if own.get("search"):
+    if extensions.get("search"):
         return FieldType.SEARCH
     if name in _ALIASES:
         return _ALIASES[name]
@@ -178,7 +184,7 @@ def _mark_all(component: Mapping[str, object]) -> Option | None:
     """Read the button for all rows. It is omitted if its option was removed from the field."""
     setting = _mapping(_mapping(component, "saanphaen"), "markAll")
     button = read_option(setting)
-    return button if setting and any(one.value == button.value for one in _options(component, [])) else None
+    return button if setting and any(option.value == button.value for option in _options(component, [])) else None
 
 
 def read_option(value: object, needs_reason: list[object] | None = None) -> Option:
@@ -192,7 +198,7 @@ def read_option(value: object, needs_reason: list[object] | None = None) -> Opti
         explain=str(value.get("explain", "")),
         reason_required=value.get("reasonRequired") is True or code in (needs_reason or []),
         quiet=value.get("quiet") is True or code in {"return", "reject"},
-        also=tuple(map(str, also)) if isinstance(also := value.get("also"), list) else (),
+        also=tuple(map(str, synonyms)) if isinstance(synonyms := value.get("also"), list) else (),
     )
 
 

@@ -9,10 +9,16 @@ from web.core.task_forms.schema import Field, FormSchema, Option
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 
-_NAME_COLUMNS: Final = frozenset({
-    ("calendar", "label"), ("proposed_calendar", "label"), ("waiting", "name"), ("waiting", "status"),
-    ("outcomes", "name"), ("attendance", "sector_name"),
-})  # fmt: skip
+_NAME_COLUMNS: Final = frozenset(
+    {
+        ("calendar", "label"),
+        ("proposed_calendar", "label"),
+        ("waiting", "name"),
+        ("waiting", "status"),
+        ("outcomes", "name"),
+        ("attendance", "sector_name"),
+    }
+)
 """The lists and columns of shipped forms that the system fills with names. Other cells may hold typed text."""
 _CORRECTED: Final = {
     "เมื่อบันทึกแล้ว ผู้รับเชิญจะให้ความเห็นเพิ่มไม่ได้ และเว็บไซต์จะปิดรับความเห็นของประชาชนทันที เว้นแต่กำหนดวันปิดรับไว้หลังวันประชุม": (

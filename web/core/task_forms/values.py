@@ -1,4 +1,4 @@
-"""From what was typed to a typed value, or to a sentence about what is wrong; and back, for showing it again."""
+"""Converts raw form inputs to typed values or error messages, and values back to inputs."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 
 @dataclass(frozen=True, slots=True)
 class Ask:
-    """One field with what was typed, and its choices."""
+    """A field together with the submitted inputs and its options."""
 
     field: Field
     raw: Raw
@@ -49,7 +49,7 @@ class Wrong(Exception):
 
 
 def clean_text(text: str) -> str:
-    """Return text as it is stored: one kind of line end, no control characters, ำ as one character, no outer blanks."""
+    """Normalise text for storage: uniform line endings, no control characters, ำ as one character, trimmed."""
     text = unicodedata.normalize("NFC", _CONTROL.sub("", with_plain_lines(text)))
     return with_closed_marks(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
@@ -58,13 +58,13 @@ def read_value(field: Field, raw: Raw, options: Sequence[Option]) -> object:
     """Return the typed value of a field, None when it was left empty.
 
     Raises:
-        Wrong: Something was typed that cannot be used.
+        Wrong: The input is invalid.
     """
     return _READERS[field.type](Ask(field, raw, options))
 
 
 def show_value(field: Field, value: object) -> dict[str, list[str]]:
-    """Return what the inputs of a field show for a stored value."""
+    """Return the inputs that display a stored value in a field."""
     if value is None:
         return {}
     if field.type is FieldType.DATETIME:
@@ -82,7 +82,7 @@ def show_value(field: Field, value: object) -> dict[str, list[str]]:
 
 
 def plain_digits(text: str) -> str:
-    """Return text with Thai digits as ASCII; inputs arrive mixed, even within one number."""
+    """Convert Thai digits to ASCII. Users mix both kinds, even within one number."""
     return text.translate(_DIGITS)
 
 
@@ -91,9 +91,9 @@ def _one(raw: Raw, name: str) -> str:
     return values[0] if values else ""
 
 
-def _text(ask: Ask) -> object:
-    field = ask.field
-    text = clean_text(_one(ask.raw, ask.field.name))
+def _text(field_input: Ask) -> object:
+    field = field_input.field
+    text = clean_text(_one(field_input.raw, field_input.field.name))
     if not text:
         return None
     limit = field.max_length or (MAX_TEXTAREA if field.type is FieldType.TEXTAREA else MAX_TEXTFIELD)
@@ -117,18 +117,20 @@ def _text(ask: Ask) -> object:
     return field.parse(text) if field.parse else text
 
 
-def _number(ask: Ask) -> Decimal | None:
-    field = ask.field
-    typed = _one(ask.raw, ask.field.name).strip()
+def _number(field_input: Ask) -> Decimal | None:
+    field = field_input.field
+    typed = _one(field_input.raw, field_input.field.name).strip()
     if not typed:
         return None
     unit = field.unit or unit_in(field.untranslated.label)
     text = plain_figures(typed, unit)
     if _asks_for_year(field):
         return _year(field, text)
-    if not _NUMBER.fullmatch(text) and (other := other_unit(typed, unit)):
-        said = {"label": field.label, "unit": unit, "other": other}
-        raise Wrong(_("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **said))
+    if not _NUMBER.fullmatch(text) and (typed_unit := other_unit(typed, unit)):
+        placeholders = {"label": field.label, "unit": unit, "other": typed_unit}
+        raise Wrong(
+            _("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **placeholders)
+        )
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
         raise Wrong(_("%(label)s must be a number, like %(example)s.", label=field.label, example=_example(field)))
     number = Decimal(text)
@@ -147,7 +149,7 @@ def _number(ask: Ask) -> Decimal | None:
 
 
 def _example(field: Field) -> str:
-    """Return a number that the field would take: people are not counted in fractions."""
+    """Return an example number that satisfies the field's range and decimal places."""
     number = round(Decimal("1250.50"), 2 if field.decimal_digits is None else min(max(field.decimal_digits, 0), 2))
     if field.maximum is not None:
         number = min(number, field.maximum)
@@ -155,7 +157,7 @@ def _example(field: Field) -> str:
 
 
 def _year(field: Field, text: str) -> Decimal:
-    """Return a year that is asked for by itself; none is written with a comma."""
+    """Parse a field that holds only a year. Its error messages show years without a thousands separator."""
     year = _buddhist(field, text)
     if field.minimum is not None and year < field.minimum:
         raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_plain(field.minimum)))
@@ -166,53 +168,53 @@ def _year(field: Field, text: str) -> Decimal:
 
 def _buddhist(field: Field, text: str) -> int:
     """Read a year of either era, and return it in the Buddhist era."""
-    full = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
-    if not EARLIEST <= full <= LATEST:
+    buddhist_year = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
+    if not EARLIEST <= buddhist_year <= LATEST:
         raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
-    return full
+    return buddhist_year
 
 
 def _asks_for_year(field: Field) -> bool:
-    """Tell whether only a year of the Buddhist era can be meant: its limits, or its words, leave nothing else."""
+    """Return whether a field's limits or label show that it must hold a Buddhist Era year."""
     limits = [limit for limit in (field.minimum, field.maximum) if limit is not None]
     if not all(EARLIEST <= limit <= LATEST for limit in limits):
         return False
-    words = f"{field.untranslated.label} {field.untranslated.prefix}"
+    caption = f"{field.untranslated.label} {field.untranslated.prefix}"
     if field.unit not in {"", "พ.ศ."}:
         return False
-    return len(limits) > 1 or (_NAMES_YEAR if limits else _ENDS_AS_YEAR).search(words) is not None
+    return len(limits) > 1 or (_NAMES_YEAR if limits else _ENDS_AS_YEAR).search(caption) is not None
 
 
-def _checkbox(ask: Ask) -> bool:
-    return bool(_one(ask.raw, ask.field.name))
+def _checkbox(field_input: Ask) -> bool:
+    return bool(_one(field_input.raw, field_input.field.name))
 
 
-def _choice(ask: Ask) -> object:
-    code = _one(ask.raw, ask.field.name)
+def _choice(field_input: Ask) -> object:
+    code = _one(field_input.raw, field_input.field.name)
     if not code:
         return None
-    for option in ask.options:
+    for option in field_input.options:
         if option.code == code:
             return option.value
-    raise Wrong(_("Choose one of the options for %(label)s.", label=ask.field.label))
+    raise Wrong(_("Choose one of the options for %(label)s.", label=field_input.field.label))
 
 
-def _choices(ask: Ask) -> list[object]:
-    chosen = set(ask.raw.get(ask.field.name, ()))
-    if chosen - {option.code for option in ask.options}:
-        raise Wrong(_("Choose one of the options for %(label)s.", label=ask.field.label))
-    return [option.value for option in ask.options if option.code in chosen]
+def _choices(field_input: Ask) -> list[object]:
+    chosen = set(field_input.raw.get(field_input.field.name, ()))
+    if chosen - {option.code for option in field_input.options}:
+        raise Wrong(_("Choose one of the options for %(label)s.", label=field_input.field.label))
+    return [option.value for option in field_input.options if option.code in chosen]
 
 
-def _moment(ask: Ask) -> object:
-    field = ask.field
+def _moment(field_input: Ask) -> object:
+    field = field_input.field
     if field.subtype == "time":
-        time = _time(field, ask.raw)
+        time = _time(field, field_input.raw)
         return None if time is None else f"{time:%H:%M:%S}"  # as FEEL's time() reads it
-    date = _date(field, ask.raw)
+    date = _date(field, field_input.raw)
     if field.subtype == "date":
         return date
-    time = _time(field, ask.raw)
+    time = _time(field, field_input.raw)
     if date is None and time is None:
         return None
     if date is None or time is None:
@@ -229,16 +231,16 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
         raise Wrong(_("%(label)s still needs: %(parts)s.", label=field.label, parts=", ".join(missing)))
     if not all(text.isdecimal() and len(text) <= _MOST_DIGITS for text in (day, month, year)):
         raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=field.label))
-    full = _buddhist(field, year)
+    buddhist_year = _buddhist(field, year)
     try:
-        return dt.date(to_common_year(full), int(month), int(day))
+        return dt.date(to_common_year(buddhist_year), int(month), int(day))
     except ValueError as error:
         raise Wrong(_("%(label)s: this day does not exist in that month.", label=field.label)) from error
 
 
 EARLIEST, LATEST = 2400, 2700
 _YEAR = re.compile(r"\d\d|[12]\d{3}")
-_MOST_DIGITS = 9  # more is no date, and too much for one
+_MOST_DIGITS = 9  # A longer number could overflow the date constructor.
 
 
 def _time(field: Field, raw: Raw) -> dt.time | None:
@@ -255,29 +257,29 @@ def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
     if isinstance(value, str):
         try:
             value = _moment_of(value, field.subtype)
-        except (ValueError, KeyError, OSError):  # no moment, or no such zone
+        except (ValueError, KeyError, OSError):  # The value or its time zone is invalid.
             return {}
-    shown: dict[str, list[str]] = {}
+    inputs: dict[str, list[str]] = {}
     if isinstance(value, dt.datetime):
         value = value.astimezone(BANGKOK) if value.tzinfo else value
-        shown[f"{field.name}:time"] = [f"{value:%H:%M}"]
+        inputs[f"{field.name}:time"] = [f"{value:%H:%M}"]
     if isinstance(value, dt.time):
-        shown[f"{field.name}:time"] = [f"{value:%H:%M}"]
+        inputs[f"{field.name}:time"] = [f"{value:%H:%M}"]
     if isinstance(value, dt.date):
-        shown |= {
+        inputs |= {
             f"{field.name}:day": [str(value.day)],
             f"{field.name}:month": [str(value.month)],
             f"{field.name}:year": [str(to_buddhist_year(value.year))],
         }
-    return {name: texts for name, texts in shown.items() if name in field.names()}
+    return {name: texts for name, texts in inputs.items() if name in field.names()}
 
 
 def _moment_of(text: str, subtype: str) -> dt.datetime | dt.time:
-    """Read a moment as FEEL or a timer writes it, also with the name of its zone: `…@Asia/Tokyo`, `…[Asia/Tokyo]`."""
-    written, _at, zone = text.replace("[", "@").removesuffix("]").partition("@")
+    """Parse a FEEL or timer timestamp, with an optional zone such as `…@Asia/Tokyo` or `…[Asia/Tokyo]`."""
+    iso_text, _at, zone = text.replace("[", "@").removesuffix("]").partition("@")
     if subtype == "time":
-        return dt.time.fromisoformat(written)
-    moment = dt.datetime.fromisoformat(written)
+        return dt.time.fromisoformat(iso_text)
+    moment = dt.datetime.fromisoformat(iso_text)
     return moment.replace(tzinfo=ZoneInfo(zone)) if zone and moment.tzinfo is None else moment
 
 
@@ -289,7 +291,7 @@ _READERS: dict[FieldType, Callable[[Ask], object]] = {
     FieldType.RADIO: _choice,
     FieldType.SELECT: _choice,
     FieldType.REFERENCE: _choice,
-    FieldType.SEARCH: _choice,  # where nothing can be searched
+    FieldType.SEARCH: _choice,  # Used if no searchable records were supplied.
     FieldType.CHECKLIST: _choices,
     FieldType.DATETIME: _moment,
 }

@@ -25,17 +25,17 @@ class WidgetState:
     error: str = ""
     question: str = ""
     notice: str = ""  # the submission only filled in inputs, and must not complete the task
-    remarks: Sequence[str] = ()  # what was not filled in
+    remarks: Sequence[str] = ()  # messages about inputs that were not filled in
     notes: dict[str, str] = field(default_factory=dict)  # errors and questions by input name
     entries: Sequence[tuple[str, str]] = ()  # HTML ids and messages that replace its one line in the error summary
 
     def text(self, name: str) -> str:
-        """Return what an input holds."""
+        """Return the text of the named input."""
         return texts[0] if (texts := self.inputs.get(name)) else ""
 
     @property
     def doubt(self) -> Doubt | None:
-        """The error, or else the question, in the form's terms."""
+        """The error, or else the question, as an issue that the form can display."""
         message = self.error or self.question
         return doubt(self.widget.key, self.value, message, refuses=bool(self.error)) if message else None
 
@@ -71,24 +71,28 @@ class Widgets:
     """The widgets of one form, by the HTML id of their component."""
 
     def __init__(self, schema: FormSchema, find: WidgetFinder | None) -> None:
-        found = ((one.html_id, find(one.widget)) for one in schema.walk() if one.widget and find)
-        self._widgets = {id_: widget for id_, widget in found if widget is not None}
+        candidates = (
+            (component.html_id, find(component.widget)) for component in schema.walk() if component.widget and find
+        )
+        self._widgets = {html_id: widget for html_id, widget in candidates if widget is not None}
         self.prefixes = tuple(f"v:{widget.key}:" for widget in self._widgets.values())
 
     def adapt(self, schema: FormSchema) -> FormSchema:
         """Return the form with the fields that widgets can replace made optional."""
         keys = {key for widget in self._widgets.values() for key in widget.makes_optional}
-        fields = (replace(one, required=False) if one.key in keys else one for one in schema.fields)
+        fields = (
+            replace(component, required=False) if component.key in keys else component for component in schema.fields
+        )
         return replace(schema, fields=tuple(fields)) if keys else schema
 
     def states(self, typed: Raw | None, answers: Mapping[str, object] | None) -> dict[str, WidgetState]:
-        """Return each widget with what was typed, or else the answers of a finished task, or else its defaults."""
+        """Return each widget's state from the user's input, else a finished task's answers, else its defaults."""
         states = {}
-        for (id_, widget), prefix in zip(self._widgets.items(), self.prefixes, strict=True):
+        for (html_id, widget), prefix in zip(self._widgets.items(), self.prefixes, strict=True):
             inputs = {name: list(texts) for name, texts in (typed or {}).items() if name.startswith(prefix)}
             if answers is None:
                 inputs = inputs or widget.defaults()
             elif typed is None:
                 inputs = widget.inputs_of(answers.get(widget.key))
-            states[id_] = WidgetState(widget, inputs)
+            states[html_id] = WidgetState(widget, inputs)
         return states

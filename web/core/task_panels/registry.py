@@ -20,7 +20,7 @@ class Panel:
 
     id: str
     title: str
-    template: str  # empty where it only warns
+    template: str  # Empty if the panel only shows a warning.
     context: Mapping[str, Any] = field(default_factory=dict)
     open: bool = False
     first: bool = False  # the same as `open`
@@ -29,48 +29,48 @@ class Panel:
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """What a task is about, in the words of its row: "แผนพัฒนาจังหวัดลำปาง" of "จังหวัดลำปาง"."""
+    """The subject of a task as its inbox row shows it, such as "แผนพัฒนาจังหวัดลำปาง" of "จังหวัดลำปาง"."""
 
     title: str
     unit: str = ""
     url: str = ""
-    history_url: str = ""  # where more has happened to it than one run tells
+    history_url: str = ""  # Set if the subject's history spans more than one process instance.
 
 
 PanelMaker = Callable[[Any, Task], Panel | None]
 Contributor = Callable[[Any, Task], Contribution | None]
-"""Gets the reading (services and session) and the task; answers None where it has nothing to say."""
+"""Takes the read context (services and session) and the task, and returns a contribution or None."""
 
 
 class SubjectFinder(Protocol):
-    """Gets the reading and business keys; answers those it knows."""
+    """Looks up the subjects of the business keys that a feature recognises."""
 
     def __call__(self, reading: Any, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
-        """Return the subjects by key; without addresses where nobody asks for them."""
+        """Return the subjects by key, with URLs only if `linked` is true."""
         ...
 
 
 ReferenceFinder = Callable[[Any, Task], Sequence[Option]]
-"""Gets the reading and the task; answers the records to choose from."""
+"""Takes the read context and the task, and returns the records to choose from."""
 
 Proposal = Callable[[Any, Task], str | None]
-"""Gets the reading and the task; answers the record to propose, "" for none, or None where it has nothing to say."""
+"""Returns the record to propose for a task, "" to propose no record, or None if it does not apply."""
 
 
 News = Callable[[Any, Task], Mapping[str, object]]
-"""Gets the reading and the task; answers variables of its form as they stand now, and not when the task opened."""
+"""Returns the current values of form variables that may have changed since the task was created."""
 
 
 Inputs = Callable[[Any, Task, Mapping[str, Sequence[str]]], Mapping[str, Sequence[str]]]
-"""Gets the reading, the task and its draft's inputs; answers the inputs that stored records fill in."""
+"""Takes the read context, the task and its draft's inputs, and returns inputs filled from stored records."""
 
 
 RowNotes = Callable[[Any, Task], Mapping[str, str]]
-"""Gets the reading and the task; answers markup for rows of its form, by the `plan_key` that they have."""
+"""Returns markup for the rows of a task's form, keyed by each row's `plan_key`."""
 
 
 class Registration(NamedTuple):
-    """A contributor, its place among the others and the details that it adds to."""
+    """A contributor with its sort order and the details to which it adds content."""
 
     order: int
     contributor: Contributor
@@ -98,7 +98,7 @@ class Panels:
         A request for one detail runs only the contributors that name it in `details`.
         """
         self.contributors.append(Registration(order, contributor, frozenset(details)))
-        self.contributors.sort(key=lambda entry: entry.order)
+        self.contributors.sort(key=lambda registration: registration.order)
 
     def add_panel(self, maker: PanelMaker, *, order: int) -> None:
         """Show an extension's panel among the documents of a task. New code uses `contribute`."""
@@ -110,7 +110,7 @@ class Panels:
         self.contribute(contributor, order=order, details=["documents"])
 
     def add_subjects(self, finder: SubjectFinder) -> None:
-        """Name what business keys stand for."""
+        """Register a function that finds the subjects of business keys."""
         self._subjects.append(finder)
 
     def add_reference(self, kind: str, finder: ReferenceFinder) -> None:
@@ -126,16 +126,16 @@ class Panels:
         return maker(reading, task) if (maker := self._widgets.get(kind)) else None
 
     def add_fallback(self, process_id: str, finder: Callable[[Any, Task], str | None]) -> None:
-        """Name the URL that accepts the form of a process's task after the task was cancelled."""
+        """Register a finder for the URL that accepts a task's form after the task was cancelled."""
         self._fallbacks[process_id] = finder
 
     def fallback(self, reading: Any, task: Task) -> str | None:
-        """Return that URL, if the task is cancelled and has one."""
+        """Return the fallback URL of a cancelled task, if it has one."""
         finder = self._fallbacks.get(task.process_id)
         return finder(reading, task) if finder and task.state == TaskState.CANCELLED else None
 
     def add_proposal(self, kind: str, finder: Proposal) -> None:
-        """Say which record of a kind a field proposes, while nobody has chosen one."""
+        """Register a function that proposes a record of this kind until the user chooses one."""
         self._proposals[kind] = finder
 
     def add_news(self, process_id: str, element_id: str, finder: News) -> None:
@@ -161,38 +161,44 @@ class Panels:
             action(task)
 
     def add_row_notes(self, finder: RowNotes) -> None:
-        """Tell in the rows of a form what each is about."""
+        """Register a function that describes the subject of each row of a form."""
         self._row_notes.append(finder)
 
     def row_notes(self, reading: Any, task: Task) -> dict[str, str]:
-        """Return what stands in the rows of a task's form."""
+        """Return the notes for the rows of a task's form, by plan key."""
         return {key: note for finder in self._row_notes for key, note in finder(reading, task).items()}
 
     def variables(self, reading: Any, task: Task) -> Mapping[str, object]:
-        """Return what the form of a task reads."""
+        """Return the task's variables, updated with the current values that features supply."""
         finders = self._news.get((task.process_id, task.element_id), ())
-        found = [finder(reading, task) for finder in finders]
-        news = {name: value for one in found for name, value in one.items()}
-        if QUESTIONS in news:  # each room may have some
-            news[QUESTIONS] = [asked for one in found for asked in rows(one.get(QUESTIONS))]
-        return {**task.variables, **news} if news else task.variables
+        updates = [finder(reading, task) for finder in finders]
+        live_variables = {name: value for update in updates for name, value in update.items()}
+        if QUESTIONS in live_variables:  # Several features may add questions, so merge them.
+            live_variables[QUESTIONS] = [question for update in updates for question in rows(update.get(QUESTIONS))]
+        return {**task.variables, **live_variables} if live_variables else task.variables
 
     def proposed(self, reading: Any, task: Task) -> dict[str, str]:
-        """Return the records that the fields of a task propose, by kind; an empty one says that none is."""
-        found = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
-        return {kind: record for kind, record in found.items() if record is not None}
+        """Return the proposed records of a task by kind. An empty string means that no record is proposed."""
+        proposals = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
+        return {kind: record for kind, record in proposals.items() if record is not None}
 
     def of(self, reading: Any, task: Task, detail: str | None = None) -> list[Contribution]:
         """Return what the features contribute to the page of a task, or to one of its details."""
-        wanted = (entry for entry in self.contributors if detail is None or detail in entry.details)
-        return [made for entry in wanted if (made := entry.contributor(reading, task)) is not None]
+        registrations = (
+            registration for registration in self.contributors if detail is None or detail in registration.details
+        )
+        return [
+            contribution
+            for registration in registrations
+            if (contribution := registration.contributor(reading, task)) is not None
+        ]
 
     def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, Subject]:
-        """Return what these business keys stand for, with the address of each if wanted; unknown ones are missing."""
-        found: dict[str, Subject] = {}
+        """Return the subjects of the known business keys, with URLs if `linked` is true."""
+        subjects: dict[str, Subject] = {}
         for finder in self._subjects:
-            found.update(finder(reading, [key for key in keys if key not in found], linked=linked))
-        return found
+            subjects.update(finder(reading, [key for key in keys if key not in subjects], linked=linked))
+        return subjects
 
     def references(self, reading: Any, task: Task, kind: str) -> Sequence[Option]:
         """Return the records of a kind that a field of this task may name."""

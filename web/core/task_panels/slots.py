@@ -56,7 +56,7 @@ class Action(NamedTuple):
 
 
 class Section(NamedTuple):
-    """What one feature shows in a detail."""
+    """The content that one feature shows in a detail."""
 
     title: str
     code: str
@@ -65,7 +65,7 @@ class Section(NamedTuple):
 
 @dataclass(slots=True)
 class Slots:
-    """What all features have contributed to one task page."""
+    """The content that all features have contributed to one task page."""
 
     opened: set[str] = field(default_factory=set)  # Only these details are rendered.
     facts: list[Fact] = field(default_factory=list)
@@ -89,20 +89,20 @@ class Slots:
 
     def fact(self, code: str, url: str = "", *, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept."""
-        if all(one.code != code for one in (*self.facts, *self.more_facts)):
+        if all(fact.code != code for fact in (*self.facts, *self.more_facts)):
             (self.facts if len(self.facts) < MAX_FACTS else self.more_facts).append(Fact(caller().strip(), url, code))
         return ""
 
     def concern(self, severity: str, code: str, url: str = "", *, caller: Body) -> str:
         """Add a concern, unless the list already has the same text."""
         text = caller().strip()
-        if text and all(one.text != text for one in self.concerns):
+        if text and all(concern.text != text for concern in self.concerns):
             self.concerns.append(Concern(Severity(severity), text, url, code))
         return ""
 
     def action(self, label: str, url: str, code: str, *, main: bool = False, replaces_form: bool = False) -> str:
         """Add a link above the form. Only the first main action is emphasized."""
-        self.actions.append(Action(label, url, code, main and not any(one.is_main for one in self.actions)))
+        self.actions.append(Action(label, url, code, main and not any(action.is_main for action in self.actions)))
         self.replaces_form |= replaces_form
         return ""
 
@@ -118,7 +118,7 @@ class Slots:
         return ""
 
     def summary(self, *, caller: Body) -> str:
-        """Set the summary of what is signed, which stands above the facts."""
+        """Set the summary of the document to be signed, which appears above the facts."""
         self.subject = caller()
         return ""
 
@@ -133,7 +133,7 @@ class Slots:
         return ""
 
     def wait(self, *, caller: Body) -> str:
-        """Disable every decision except returning the work, and say above the form what they wait for."""
+        """Disable every decision except returning the work, and show the reason above the form."""
         self.awaited = caller()
         return ""
 
@@ -148,7 +148,7 @@ class Slots:
 def fill_slots(
     task: Task, contributions: Iterable[Contribution], *, opened: Collection[str] = (), **shared: object
 ) -> Slots:
-    """Run the templates of the contributions. They may query the database, so the caller keeps its reading open."""
+    """Run the templates of the contributions. They may query the database, so the caller keeps its session open."""
     slots = Slots(set(opened))
     calls = (slots.summary, slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
     variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}

@@ -1,4 +1,4 @@
-"""A project's annual request in words, for editions, comparisons and the undo list."""
+"""Describes a project's annual request for editions, comparisons and the undo list."""
 
 from __future__ import annotations
 
@@ -27,6 +27,6 @@ def request_facts(request: Request) -> Iterator[tuple[str, str]]:
     answers = [PROJECT_INPUTS["works"].choices[request.facts.works]] if request.facts.works else []
     answers += [PROJECT_INPUTS[name].label for name in FLAGS if getattr(request.facts, name)]
     yield _("Answers for the checks"), "\n".join(map(translated, answers))
-    for one in request.evidence:
-        file = f"{one.file_name} ({one.sha256[:8]})" if one.sha256 else ""
-        yield _("Evidence of readiness"), " · ".join(filter(None, (one.note, file)))
+    for evidence in request.evidence:
+        file = f"{evidence.file_name} ({evidence.sha256[:8]})" if evidence.sha256 else ""
+        yield _("Evidence of readiness"), " · ".join(filter(None, (evidence.note, file)))

@@ -1,4 +1,4 @@
-"""Regions and clusters by name, in the language of the page."""
+"""Looks up the names of regions, clusters and provinces in the language of the page."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from workflows.organization.name_order import name_order
 
 
 def region_name(code: str) -> str:
-    """Return the name of a region, its code where there is none."""
+    """Return the name of a region, or its code if it is unknown."""
     return _name(regions().get(code), code)
 
 
 def cluster_name(code: str) -> str:
-    """Return the name of a cluster, its code where there is none."""
+    """Return the name of a cluster, or its code if it is unknown."""
     return _name(clusters().get(code), code)
 
 
 def area_name(code: str) -> str:
-    """Return the name of the nation, a region, a cluster or a province; of an office that of its province."""
+    """Return the name of the nation, a region, a cluster or a province. An office yields its province's name."""
     province = provinces().get(province_of(code) or "")
     if province is not None:
         return province.name_en if _in_english() else province.name_th
@@ -33,41 +33,47 @@ def area_name(code: str) -> str:
 
 
 def area_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
-    """Return the nation, its regions and provinces for choosing, provinces by name; clusters where they are wanted."""
-    named = sorted(((area_name(code), code) for code in provinces()), key=lambda each: name_order(each[0]))
-    between = (*regions(), *(clusters() if clusters_too else ()))
-    return [(NATION, area_name(NATION)), *((code, area_name(code)) for code in between), *((b, a) for a, b in named)]
+    """Return select options for the nation, the regions, optionally the clusters, and the provinces by name."""
+    sorted_provinces = sorted(
+        ((area_name(code), code) for code in provinces()), key=lambda province: name_order(province[0])
+    )
+    larger_areas = (*regions(), *(clusters() if clusters_too else ()))
+    return [
+        (NATION, area_name(NATION)),
+        *((code, area_name(code)) for code in larger_areas),
+        *((code, name) for name, code in sorted_provinces),
+    ]
 
 
 def areas_asked(query: Mapping[str, str]) -> tuple[str, str]:
-    """Return the region and the cluster that the address of a list asks for.
+    """Return the region and cluster filters from the query string of a list.
 
-    A cluster of another region counts as not asked for: it was chosen before the region was.
+    A cluster of another region is ignored, because it was selected before the region changed.
     """
     region, cluster = (query.get(name, "")[:50] for name in ("region", "cluster"))
     return region, cluster if is_within(cluster, region) else ""
 
 
 def is_within(cluster: str, region: str) -> bool:
-    """Tell whether a cluster can be chosen beside a region; beside none all can."""
-    known = clusters().get(cluster)
-    return not region or known is None or known.region == region
+    """Return whether a cluster can be combined with a region filter. Without a region, every cluster can."""
+    cluster_area = clusters().get(cluster)
+    return not region or cluster_area is None or cluster_area.region == region
 
 
 def find_area(word: str) -> str | None:
-    """Return the code of an area that is named by its code or name, in either language; None where none is."""
-    plain = word.strip().removeprefix("จังหวัด").removeprefix("จ.").strip().casefold()
-    return _areas_by_name().get(plain)
+    """Return the code of an area given by code or by name in either language, or None if it is unknown."""
+    normalized = word.strip().removeprefix("จังหวัด").removeprefix("จ.").strip().casefold()
+    return _areas_by_name().get(normalized)
 
 
 @cache
 def _areas_by_name() -> dict[str, str]:
-    found = {NATION.casefold(): NATION, "ทั่วประเทศ": NATION, "ทั้งประเทศ": NATION}
-    named = [(code, area.name_th, area.name_en) for code, area in {**regions(), **clusters()}.items()]
-    named += [(code, province.name_th, province.name_en) for code, province in provinces().items()]
-    for code, *names in named:
-        found |= dict.fromkeys((word.casefold() for word in (code, *names)), code)
-    return found
+    codes_by_name = {NATION.casefold(): NATION, "ทั่วประเทศ": NATION, "ทั้งประเทศ": NATION}
+    areas = [(code, area.name_th, area.name_en) for code, area in {**regions(), **clusters()}.items()]
+    areas += [(code, province.name_th, province.name_en) for code, province in provinces().items()]
+    for code, *names in areas:
+        codes_by_name |= dict.fromkeys((word.casefold() for word in (code, *names)), code)
+    return codes_by_name
 
 
 def _in_english() -> bool:

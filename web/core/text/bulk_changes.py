@@ -11,10 +11,14 @@ from flask_babel import ngettext
 from web.core.text.imports.spreadsheets import year_words
 
 CHANGES: Final = {
-    "cut": _l("Cut the budget"), "raise": _l("Raise the budget"), "later": _l("Shift one year later"),
-    "earlier": _l("Shift one year earlier"), "to_issue": _l("Move to another issue"),
-    "to_set": _l("Move to another set"), "to_office": _l("Reassign to another office"),
-}  # fmt: skip
+    "cut": _l("Cut the budget"),
+    "raise": _l("Raise the budget"),
+    "later": _l("Shift one year later"),
+    "earlier": _l("Shift one year earlier"),
+    "to_issue": _l("Move to another issue"),
+    "to_set": _l("Move to another set"),
+    "to_office": _l("Reassign to another office"),
+}
 
 
 def step_title(label: Mapping[str, Any]) -> str:

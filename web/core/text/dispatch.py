@@ -11,10 +11,10 @@ from web.core.text.formatting import long_date
 
 def dispatch_words(deadline: dt.datetime | None) -> str:
     """Return the instruction, with the submission deadline if there is one."""
-    words = _(
+    instruction = _(
         "The system sends nothing to the national bodies. Your office sends the signed letter and its enclosures."
     )
     if deadline is None:
-        return str(words)
+        return str(instruction)
     due = _("The submission deadline is %(date)s.", date=long_date(deadline))
-    return f"{words} {due}"
+    return f"{instruction} {due}"

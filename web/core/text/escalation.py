@@ -1,4 +1,4 @@
-"""Rungs in words: when, to whom, by which ways, how often, and what else they do."""
+"""Describes escalation levels: their timing, recipients, channels, repetition and further actions."""
 
 from __future__ import annotations
 
@@ -40,25 +40,25 @@ UNTIL: Final[dict[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class SaidRung:
-    """A rung as a page shows it."""
+    """An escalation level as text: its timing, its recipients (`tells`) and further details."""
 
     when: str
     tells: str
     more: tuple[str, ...]
 
 
-def say_rungs(rungs: Sequence[Rung]) -> list[SaidRung]:
-    """Return the rungs of a ladder in words, the earliest first."""
+def say_rungs(levels: Sequence[Rung]) -> list[SaidRung]:
+    """Describe the levels of an escalation policy, the earliest first."""
     return [
         SaidRung(
-            when_words(rung.days), ", ".join(audience_words(code) for code in rung.tells) or "–", tuple(_more(rung))
+            when_words(level.days), ", ".join(audience_words(code) for code in level.tells) or "–", tuple(_more(level))
         )
-        for rung in rungs
+        for level in levels
     ]
 
 
 def when_words(days: int) -> str:
-    """Return when a rung stands."""
+    """Describe when a level applies, relative to the due date."""
     if days < 0:
         return str(ngettext("%(num)d working day before", "%(num)d working days before", -days))
     if days > 0:
@@ -67,7 +67,7 @@ def when_words(days: int) -> str:
 
 
 def audience_words(code: str) -> str:
-    """Return whom a code names."""
+    """Describe the recipients that an audience code denotes."""
     if code.startswith(ROLE):
         return role_words(code.removeprefix(ROLE))
     if code.startswith(POSITION):
@@ -76,18 +76,18 @@ def audience_words(code: str) -> str:
 
 
 def note_role_names(session: Session) -> None:
-    """Keep for this request what the roles are called."""
+    """Load the current role names for this request."""
     g.role_names = role_names(session)
 
 
 def present_names() -> RoleNames:
-    """Return what the roles are called; as shipped where nobody is signed in."""
+    """Return the role names of this request, or the shipped names if nobody is signed in."""
     names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
     return names
 
 
 def lane_words(name: str) -> str:
-    """Return what a lane is called, now that its role may have another name."""
+    """Return the translated name of a lane, allowing for a renamed role."""
     return translated(present_name(name, present_names()))
 
 
@@ -106,7 +106,7 @@ def role_words(code: str) -> str:
 
 
 def act_words(act: Act) -> str:
-    """Return what a rung does beside telling people."""
+    """Describe an action that a level performs in addition to notifying people."""
     if act.deed is Deed.PRIORITY:
         return str(_("raises the priority to %(value)s", value=act.value))
     if act.deed is Deed.RELEASE:
@@ -116,21 +116,21 @@ def act_words(act: Act) -> str:
     return str(_("escalates into the process: %(code)s", code=act.value))
 
 
-def _more(rung: Rung) -> list[str]:
-    said = []
-    if rung.every and rung.times > 1:
-        said.append(
+def _more(level: Rung) -> list[str]:
+    details = []
+    if level.every and level.times > 1:
+        details.append(
             str(
                 ngettext(
                     "again every %(num)d working day, %(times)d times at most",
                     "again every %(num)d working days, %(times)d times at most",
-                    rung.every,
-                    times=rung.times,
+                    level.every,
+                    times=level.times,
                 )
             )
         )
-    if rung.until is Until.TAKEN:
-        said.append(str(_("stop notifying when someone claims the task")))
-    if rung.channels:
-        said.append(str(_("by %(ways)s", ways=", ".join(str(CHANNELS[way]) for way in rung.channels))))
-    return [*said, *(act_words(act) for act in rung.acts)]
+    if level.until is Until.TAKEN:
+        details.append(str(_("stop notifying when someone claims the task")))
+    if level.channels:
+        details.append(str(_("by %(ways)s", ways=", ".join(str(CHANNELS[channel]) for channel in level.channels))))
+    return [*details, *(act_words(action) for action in level.acts)]

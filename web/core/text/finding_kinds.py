@@ -1,4 +1,4 @@
-"""Many findings of one kind as one line: their count, and what to do."""
+"""Groups findings by cause, so that many can be shown as one line with a count and a remedy."""
 
 from __future__ import annotations
 
@@ -101,17 +101,17 @@ class OfKind(Generic[T]):
 
     @property
     def are_many(self) -> bool:
-        """Whether they read as one line."""
+        """Whether there are so many findings that they are summarised in one line."""
         return len(self.lines) > _FEW
 
     @property
     def words(self) -> str:
-        """What is wrong with them."""
+        """The title of the findings' common cause."""
         return cause_words(self.first)
 
     @property
     def remedy(self) -> str:
-        """What to do."""
+        """Advice on how to fix the findings."""
         return str(_REMEDIES[self.code])
 
 
@@ -123,6 +123,6 @@ def cause_words(finding: Finding) -> str:
 def by_cause(lines: Iterable[T], finding_of: Callable[[T], Finding]) -> list[OfKind[T]]:
     """Group findings by cause, in the order in which the causes first appear."""
     causes: dict[str, list[T]] = {}
-    for one in lines:
-        causes.setdefault(finding_of(one).cause, []).append(one)
+    for line in lines:
+        causes.setdefault(finding_of(line).cause, []).append(line)
     return [OfKind(finding_of(group[0]), group) for group in causes.values()]

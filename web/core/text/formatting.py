@@ -1,4 +1,4 @@
-"""How dates, times, numbers and lateness are written: in the Buddhist era, in Bangkok's time, late in working days."""
+"""Formats dates, times, numbers and delays, using the Buddhist Era, Bangkok time and working days."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ class Urgency(StrEnum):
     """The groups of the inbox, most pressing first."""
 
     OVERDUE = "overdue"
-    CAME_LATE = "came_late"  # the date had passed before the task came
+    CAME_LATE = "came_late"  # The task was already overdue when it arrived.
     TODAY = "today"
     THIS_WEEK = "this_week"
     LATER = "later"
 
 
 class DueChip(NamedTuple):
-    """A due date in words, with the icon and colour that repeat them."""
+    """The text of a due date badge, with a matching icon and colour."""
 
     text: str
     kind: str  # late, due, plain
@@ -53,14 +53,14 @@ class DueChip(NamedTuple):
     title: str
 
 
-@lru_cache(maxsize=1_000)  # each row of a list asks for the day of now, and of its own moments again
+@lru_cache(maxsize=1_000)  # Each row of a list converts the current time and its own timestamps repeatedly.
 def bangkok_date(moment: dt.datetime | dt.date) -> dt.date:
     """Return the calendar day in Bangkok."""
     return calendar.day_of(moment) if isinstance(moment, dt.datetime) else moment
 
 
 def year_of(day: dt.date) -> int:
-    """Return the year as a language counts it: in Thai of the Buddhist era, in English of the common one."""
+    """Return the year in the Buddhist Era for Thai, and in the Common Era for English."""
     return buddhist_year(day) if language() == "th" else day.year
 
 
@@ -95,7 +95,7 @@ def weekday_date(value: dt.datetime | dt.date | None) -> str:
 
 
 def due_day(due: dt.datetime) -> str:
-    """Return the day on which something is due, with the time where that comes before the day is over."""
+    """Format a due date, including the time if it is before the end of the day."""
     if due >= end_of(bangkok_date(due)):
         return weekday_date(due)
     return str(_("%(date)s, %(time)s", date=weekday_date(due), time=clock_time(due)))
@@ -109,13 +109,14 @@ def date_time(value: dt.datetime | None) -> str:
 
 
 def period(start: dt.datetime, end: dt.datetime | None) -> str:
-    """Return "1 ต.ค. 67 – 30 ก.ย. 68"; only what does not begin or end with a day has a time."""
+    """Return "1 ต.ค. 67 – 30 ก.ย. 68". A boundary includes its time unless it is at midnight."""
     last = _("no end date") if end is None else _edge(end, dt.timedelta(days=1))
     return f"{_edge(start, dt.timedelta())} – {last}"
 
 
-def _edge(moment: dt.datetime, beyond: dt.timedelta) -> str:
-    return short_date(moment - beyond) if moment.astimezone(BANGKOK).time() == dt.time() else date_time(moment)
+def _edge(moment: dt.datetime, offset: dt.timedelta) -> str:
+    """Format a period boundary. At midnight, subtract `offset` so that an exclusive end shows the last day."""
+    return short_date(moment - offset) if moment.astimezone(BANGKOK).time() == dt.time() else date_time(moment)
 
 
 def clock_time(value: dt.datetime | dt.time) -> str:
@@ -178,7 +179,10 @@ def end_of_week(now: dt.datetime) -> dt.date:
 def due_chip(
     due: dt.datetime | None, now: dt.datetime, working_days: int | None = None, came: dt.datetime | None = None
 ) -> DueChip:
-    """Return the chip of a due date; `working_days` is the count between today and `late_from`, both ways positive."""
+    """Return the badge for a due date. `working_days` is the absolute distance between today and `late_from`.
+
+    `came` is the time at which the task arrived.
+    """
     if due is None:
         return DueChip(_("no due date"), "plain", "calendar-event", "")
     if came_late(due, came):
@@ -187,7 +191,7 @@ def due_chip(
 
 
 def came_late_words(working_days: int) -> str:
-    """Return that a date had passed before its task came, with the working days since then."""
+    """Describe a task that was overdue on arrival, with the working days since it arrived."""
     if not working_days:
         return str(_("overdue on arrival"))
     return str(
@@ -200,7 +204,7 @@ def came_late_words(working_days: int) -> str:
 
 
 def came_late_done_words(working_days: int) -> str:
-    """Return that a date had passed before its finished task came, with the working days that it took."""
+    """Describe a finished task that was overdue on arrival, with the working days that it took."""
     if not working_days:
         return came_late_words(0)
     return str(
@@ -216,7 +220,7 @@ def _due_title(due: dt.datetime) -> str:
     return str(_("due %(date)s", date=f"{weekday_date(due)} {clock_time(due)}"))
 
 
-@lru_cache(maxsize=10_000)  # a list shows few due moments many times
+@lru_cache(maxsize=10_000)  # A list repeats a few due dates many times.
 def _came_late_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
     return DueChip(came_late_words(working_days), "due", "clock", _due_title(due))
 
@@ -251,7 +255,7 @@ DUE_SOON = 3
 
 
 def ago(value: dt.datetime | None, now: dt.datetime) -> str:
-    """Return how long something has waited, in the words of a list."""
+    """Return how long ago a moment was, such as "yesterday", for lists."""
     if value is None:
         return "–"
     days = (bangkok_date(now) - bangkok_date(value)).days
@@ -266,7 +270,7 @@ def _days_ago(days: int, _language: str) -> str:
 
 
 def waited(value: dt.datetime, now: dt.datetime) -> str:
-    """Return for how long something has waited."""
+    """Return a phrase for the time spent waiting, such as "waiting for 3 days"."""
     days = (bangkok_date(now) - bangkok_date(value)).days
     if days <= 0:
         return str(_("arrived today %(time)s", time=clock_time(value)))
@@ -279,7 +283,7 @@ def _days_waited(days: int, _language: str) -> str:
 
 
 def web_address(text: str) -> str:
-    """Return where a link may lead: an address of the web, a bare host made one; empty for anything else."""
+    """Return an HTTP(S) URL that is safe to link to, or "". A bare host name gets `https://`."""
     address = text.strip()
     try:
         parts = urlsplit(address)
@@ -296,19 +300,19 @@ def month_names() -> list[str]:
 
 
 def month_name(value: dt.date, style: str = "long") -> str:
-    """Return "ธันวาคม 2569", or "ธ.ค. 69" where it is to be short."""
+    """Return "ธันวาคม 2569", or "ธ.ค. 69" in the `short` style."""
     if style == "short":
         return f"{babel_date(value, 'LLL', locale=language())} {year_of(value) % 100:02}"
     return f"{babel_date(value, 'LLLL', locale=language())} {year_of(value)}"
 
 
 def weekday_name(value: dt.date, style: str = "wide") -> str:
-    """Return "วันศุกร์", or "ศ." where it is to be `abbreviated`."""
+    """Return "วันศุกร์", or "ศ." in the `abbreviated` style."""
     return babel_date(value, "EEEE" if style == "wide" else "ccccc" if language() == "th" else "ccc", locale=language())
 
 
 def install_formatting(app: Flask) -> None:
-    """Offer all of this to templates."""
+    """Register the formatting functions as template filters and globals."""
     install_texts(app)
     app.jinja_env.filters.update(
         bangkok_date=bangkok_date,

@@ -1,4 +1,4 @@
-"""Lines of a history that repeat one another, gathered so that a page shows them as one that opens."""
+"""Groups repeated history entries so that a page can show them as one expandable entry."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ FEWEST: Final = 3
 
 
 class Repeating(Protocol):
-    """A line of a history."""
+    """A history entry that can be grouped with similar ones."""
 
     @property
     def alike(self) -> str:
-        """In words what it has in common with its repeats; empty where it says something of its own."""
+        """The text that the entry shares with its repeats, or "" if it must be shown separately."""
         ...
 
 
@@ -22,7 +22,7 @@ _Line = TypeVar("_Line", bound=Repeating)
 
 
 def repeats(lines: Iterable[_Line]) -> Iterator[list[_Line]]:
-    """Yield the lines in their order: several that follow one another and are alike together, every other alone."""
-    for alike, found in groupby(lines, key=lambda line: line.alike):
-        run = list(found)
-        yield from [run] if alike and len(run) >= FEWEST else ([line] for line in run)
+    """Yield the entries in order, grouping consecutive similar ones and yielding every other entry alone."""
+    for shared_text, similar in groupby(lines, key=lambda entry: entry.alike):
+        group = list(similar)
+        yield from [group] if shared_text and len(group) >= FEWEST else ([entry] for entry in group)

@@ -1,4 +1,4 @@
-"""Codes in words: what people read instead of states, history kinds and problem codes."""
+"""Display labels for states, history entry kinds and other codes."""
 
 from __future__ import annotations
 
@@ -141,7 +141,7 @@ CABINET_OUTCOMES: dict[str, LazyString] = OUTCOMES | {
     "approve": _l("Approved by cabinet"),
     "approve_with_observations": _l("Approved by cabinet with observations"),
 }
-"""Of plans: Thai has another word for the approval of cabinet than for that of a committee."""
+"""The Cabinet's outcomes for plans. Thai uses different words for approval by the Cabinet and by a committee."""
 PLAN_STATES: dict[str, LazyString] = {
     "planned": _l("not started"),
     "drafting": _l("being drafted"),
@@ -252,7 +252,7 @@ DISPOSITIONS: dict[str, LazyString] = {
     "declined": _l("not accepted"),
     "noted": _l("noted with thanks"),
 }
-PLAIN_DISPOSITIONS: dict[str, LazyString] = {  # to a villager "รับ" alone says that it has arrived
+PLAIN_DISPOSITIONS: dict[str, LazyString] = {  # To the public, "รับ" alone means only "received".
     **DISPOSITIONS,
     "accepted": _l("taken up"),
     "partly": _l("taken up in part"),
@@ -310,22 +310,22 @@ INPUT_STATES: dict[str, LazyString] = {
 
 
 def label(table: dict[str, LazyString], code: object) -> str:
-    """Return the words for a code, the code itself where we have none."""
+    """Return the label for a code, or the code itself if it has none."""
     return str(table.get(str(code), code))
 
 
 def file_role(role: object, level: str) -> str:
-    """Return what a kind of file is called in a plan of this level."""
+    """Return the label of a file role in a provincial or cluster plan."""
     return label(_OF_A_CLUSTER if level == Level.CLUSTER else FILE_ROLES, role)
 
 
 def file_roles(roles: Iterable[object], level: str) -> str:
-    """Return the same of several, as one text."""
+    """Return the labels of several file roles, separated by commas."""
     return ", ".join(file_role(role, level) for role in roles)
 
 
 def decision_word(decision: DecisionView) -> str:
-    """Return an outcome in the word that its body chose; where none was kept, in that of its shipped form."""
+    """Return the outcome label that the deciding body chose, or the standard label if none was stored."""
     if decision.is_receipt:
         return str(_("receipt recorded by the system"))
     return word_of(decision.body if decision.subject == "plan" else "", decision.outcome, decision.word)
@@ -338,44 +338,48 @@ def decision_words(decision: DecisionView) -> str:
 
 
 def word_of(body: str, outcome: str, word: str) -> str:
-    """Return the same of what a body has said on a plan."""
+    """Return the translated label that a body chose for its outcome on a plan, or else the standard label."""
     return translated(word) or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
 
 
 def pending_words(pending: Pending) -> str:
-    """Return what a plan waits for; a step of others is called as in the calendar of the cycle."""
+    """Return the name of the step that a plan is waiting for. Other offices' steps use their calendar name."""
     return translated(pending.name or CALENDAR_NAMES.get(pending.step, pending.step))
 
 
 def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
-    """Return what a line of history tells; the system repairs a run only where a body recalls, or unites agendas."""
+    """Return the label of a history entry.
+
+    The system repairs an instance only when a body withdraws a decision or agendas are merged, so those repairs get
+    their own labels.
+    """
     if kind == "instance_repaired" and actor == SYSTEM.id:
         return label(HISTORY_KINDS, UNITED) if reason == WHY_UNITED else str(_("A decision was withdrawn"))
     return label(kinds, kind)
 
 
 def is_left_by_caller(reason: object) -> bool:
-    """Tell whether a called process has ended because the one that called it went on, or ended."""
+    """Return whether a called process ended because its caller continued or ended."""
     return reason == "caller_left"
 
 
 def end_words(state: str, reason: str | None) -> str:
-    """Return how a run has ended."""
+    """Describe how a process instance ended."""
     if is_left_by_caller(reason):
         return str(_("This part ended early, because the main process no longer waits for it"))
     return label(INSTANCE_STATES, state)
 
 
 def outcome_word(details: Mapping[str, object], step: str = "") -> str:
-    """Return the outcome of a line of history in the word that was chosen; empty where it only repeats its step."""
-    outcome, words = details.get("outcome"), details.get("words")
-    chosen = words.get(outcome) if isinstance(words, Mapping) else None
-    word = str(chosen or label(OUTCOMES, outcome)) if outcome else ""
-    return "" if word == step else word
+    """Return the outcome label of a history entry, or "" if it only repeats the name of the step."""
+    outcome, stored_labels = details.get("outcome"), details.get("words")
+    stored_label = stored_labels.get(outcome) if isinstance(stored_labels, Mapping) else None
+    outcome_label = str(stored_label or label(OUTCOMES, outcome)) if outcome else ""
+    return "" if outcome_label == step else outcome_label
 
 
 def cycle_date_words(date: CycleDate) -> str:
-    """Return a date of a cycle's calendar in words: the name of the step, or how many days before or after it."""
+    """Describe a date in a cycle's calendar as the name of a step, or as a number of days before or after it."""
     step, distance = translated(CALENDAR_NAMES.get(date.step, date.step)), date.distance
     if distance is None or not distance.number:
         return step
@@ -390,7 +394,7 @@ def cycle_date_words(date: CycleDate) -> str:
 
 
 def closed_up(sentence: str, body: str) -> str:
-    """Return a sentence without blanks around the Thai name of a body in it; an abbreviation keeps them."""
+    """Remove the spaces around a body's Thai name in a sentence. Spaces beside an abbreviation are kept."""
     name = str(label(BODIES, body))
     if re.fullmatch(r"[ก-๎]+", name.partition(" ")[0]):
         sentence = sentence.replace(f" {name}", name)

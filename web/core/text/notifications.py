@@ -1,4 +1,4 @@
-"""Notifications in words: their kinds, the names of their texts, and what became of a delivery."""
+"""Labels for notification kinds, message templates and delivery results."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
     MessageKind.NEW_PASSWORD: _l("A link for a new password"),
 }
-"""The kinds of messages in words, as a person chooses among them."""
+"""The labels of the message kinds, as users see them in their preferences."""
 DELIVERY_STATES: dict[DeliveryState, LazyString] = {
     DeliveryState.WAITING: _l("to be sent"),
     DeliveryState.SENT: _l("sent"),
@@ -95,7 +95,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "withdrawn": _l("The action was undone before the message was sent."),
     "settled": _l("Someone made the decision before the message was sent."),
 }
-"""Why a message has not left or arrived, by the code that its delivery keeps."""
+"""Explanations of why a message was not sent or delivered, by the code stored with its delivery."""
 LINE_QUOTA_ADVICE = _l(
     "LINE's monthly quota is used up. Messages go by email or another channel where possible, until next month or "
     "until you raise the quota in LINE Official Account Manager."
@@ -104,13 +104,13 @@ MESSAGE_TEXTS: dict[str, LazyString] = {
     "message": _l("One message"),
     "digest": _l("The morning summary"),
     "new_tasks": _l("Several new tasks"),
-    **{str(kind): words for kind, words in MESSAGE_KINDS.items()},
+    **{str(kind): label for kind, label in MESSAGE_KINDS.items()},
 }
-"""The texts of messages by name: those that all share, then one for each kind that wants its own."""
+"""The labels of the message templates: first the shared ones, then an optional one for each kind."""
 
 
 def trouble_in_words(trouble: str) -> str:
-    """Say what went wrong with a delivery, with the numbers that a mail server answered."""
-    code, _space, answer = trouble.partition(" ")
-    words = str(DELIVERY_TROUBLES.get(code, code))
-    return f"{words} ({answer})" if answer else words
+    """Explain a failed delivery, including any status codes from the mail server."""
+    code, _space, server_status = trouble.partition(" ")
+    explanation = str(DELIVERY_TROUBLES.get(code, code))
+    return f"{explanation} ({server_status})" if server_status else explanation

@@ -1,4 +1,4 @@
-"""The content of plans in words: its kinds, its findings, and what an import does to a cell."""
+"""Labels and messages for plan content: object kinds, findings, and the effect of an import on a cell."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ ACT_WORDS: Final[Mapping[str, LazyString]] = {
     "moved": _l("moved elsewhere"),
     "changed": _l("altered"),
 }
-"""What has become of an object between two editions."""
+"""The labels for how an object changed between two editions."""
 STATES: Final[Mapping[State, LazyString]] = {
     State.NEW: _l("new in the plan"),
     State.CHANGED: _l("changed by the list"),
@@ -171,7 +171,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan despite a changed answer"),
     Gap.ALIKE: _l("Projects with the same works as another, nearby or with a similar name"),
 }
-"""The same before a count, where no object stands beside them."""
+"""The wording of findings that are shown with a count instead of beside an object."""
 ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
     Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
@@ -184,7 +184,7 @@ ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Code.NO_MONEY: COUNTED_GAPS[Gap.NO_MONEY],
     Code.TOTAL_MISMATCH: _l("Totals that are not the sum of their rows"),
 }
-"""What in a list of projects can change the plan's total."""
+"""The findings in an imported project list that can affect the plan's total."""
 _FIELDS: Final[Mapping[str, LazyString]] = {
     "urgency": _l("Urgency ranking"),
     "baseline": _l("Baseline"),
@@ -196,7 +196,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     REMOVE: _l("Remove it from the plan"),
     **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
-"""Those that findings name, and no list has."""
+"""The labels of fields that appear in findings but not in imported lists."""
 _OF_INDICATORS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
     Likeness.SAME: _l("the same project: keep one"),
@@ -208,33 +208,33 @@ LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
 
 def gap_words(finding: Finding) -> str:
     """Return a finding in one line, with the year, the difference or the text that it is about."""
-    is_of_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
-    about = [field_title(finding.field)] if "." in finding.field or is_of_number else []
+    concerns_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
+    details = [field_title(finding.field)] if "." in finding.field or concerns_number else []
     if finding.difference is not None:
         stated, years = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
-        about.append(_("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=years))
-        about.append(_("difference: %(baht)s baht", baht=format_baht(abs(finding.difference))))
+        details.append(_("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=years))
+        details.append(_("difference: %(baht)s baht", baht=format_baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
-        about.append(", ".join(map(field_title, finding.text.split())))
+        details.append(", ".join(map(field_title, finding.text.split())))
     elif finding.code == Gap.TABLE_TOTAL and " ≠ " in finding.text:
         place, amounts = finding.text.rsplit(": ", 1)
-        stated, _sign, added = amounts.partition(" ≠ ")
-        about.append(
-            _("“%(place)s” states %(stated)s, but the rows add up to %(sum)s", place=place, stated=stated, sum=added)
+        stated, _separator, row_sum = amounts.partition(" ≠ ")
+        details.append(
+            _("“%(place)s” states %(stated)s, but the rows add up to %(sum)s", place=place, stated=stated, sum=row_sum)
         )
     elif finding.text and finding.code not in {*OF_CITATIONS, Gap.LESSONS_UNANSWERED}:
-        about.append(f"“{finding.text}”")
+        details.append(f"“{finding.text}”")
     if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:
-        about.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))
+        details.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))
     is_missing = finding.code is Gap.UNMATCHED and finding.field in KINDS
-    words = (
+    message = (
         _("%(kind)s: the plan has none of this name.", kind=KINDS[finding.field]) if is_missing else GAPS[finding.code]
     )
-    return " · ".join([str(words), *about])
+    return " · ".join([str(message), *details])
 
 
 def cell_words(cell: Cell, kind: ListKind) -> str:
-    """Return what is doubtful about a cell, else how it changes."""
+    """Describe the problem with an imported cell, or else how its value changes."""
     field, old, new = cell_title(cell.field, kind), value_words(cell.old), value_words(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
@@ -250,17 +250,17 @@ def guess_words(guess: Guess, kind: ListKind) -> tuple[str, str, str]:
 
 
 def lacking_words(kinds: Sequence[Kind]) -> str:
-    """Return what is said once of a list that names kinds of which the plan has none."""
-    words = _(
+    """Return the notice for a list that refers to kinds of objects which the plan does not have yet."""
+    message = _(
         "The plan has none of these yet: %(kinds)s. "
         "Their names are kept as typed, and can be matched for all projects at once.",
         kinds=with_and([str(KINDS[kind]) for kind in kinds]),
     )
-    return str(words)
+    return str(message)
 
 
 def unknown_words(field: str, kind: ListKind, lines: int) -> str:
-    """Return what is said once of the lines of a list whose name in one column is not known."""
+    """Return the notice for the rows of a list that have an unknown name in one column."""
     if (kind, field) == (ListKind.PROJECTS, "unit"):
         return str(_("In %(count)s rows the office is not in the register of offices.", count=number(lines)))
     title = cell_title(field, kind)
@@ -268,21 +268,21 @@ def unknown_words(field: str, kind: ListKind, lines: int) -> str:
 
 
 def cell_title(field: str, kind: ListKind) -> str:
-    """Return what a column of a list is called."""
+    """Return the title of a column in an imported list."""
     if kind == ListKind.ACTIVITIES and field in ("name", "project"):
         return str(KINDS[Kind.ACTIVITY if field == "name" else Kind.PROJECT])
-    own = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
-    return str(own or field_title(field))
+    indicator_title = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
+    return str(indicator_title or field_title(field))
 
 
 def field_title(field: str) -> str:
-    """Return what a field of an object is called, with its year."""
-    words = str(_FIELDS.get(field) or field_words(field))
-    return str(_("Target for %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
+    """Return the title of an object's field, including its year."""
+    title = str(_FIELDS.get(field) or field_words(field))
+    return str(_("Target for %(year)s", year=title)) if field.startswith(f"{TARGETS}.") else title
 
 
 def value_words(value: Value) -> str:
-    """Return a cell in one line, money in baht."""
+    """Format a cell's value on one line, with money in baht."""
     if isinstance(value, Decimal):
         return format_trimmed(value)
     return format_baht(value) if isinstance(value, int) else " ".join((value or "-").split())

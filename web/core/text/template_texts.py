@@ -1,4 +1,4 @@
-"""Texts of templates in the language of the request: each is looked up once, not with every page."""
+"""Translates template texts into the language of the request, caching each lookup across pages."""
 
 from __future__ import annotations
 
@@ -23,49 +23,49 @@ _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
 
 
 def language() -> str:
-    """Return the code of the language in which this request is answered; Thai outside of one."""
+    """Return the language code of the current request, or Thai outside a request."""
     locale = _chosen() or get_locale()
     return _TH if locale is None else locale.language
 
 
 def _chosen() -> Locale | None:
-    # Asked some hundred times with each page: flask-babel's own way to what it keeps is four times as long.
+    # This runs hundreds of times per page, and Flask-Babel's own lookup takes four times as long.
     try:
-        kept: Locale | None = _OF_THIS_REQUEST()._flask_babel.babel_locale  # noqa: SLF001
-    except (RuntimeError, AttributeError):  # no request, or not chosen yet
+        locale: Locale | None = _OF_THIS_REQUEST()._flask_babel.babel_locale  # noqa: SLF001
+    except (RuntimeError, AttributeError):  # There is no request, or no locale has been selected yet.
         return None
-    return kept
+    return locale
 
 
 class Catalogues(Domain):  # type: ignore[misc]  # Flask-Babel has no types
-    """The catalogues for texts in code; one that has been read is found by the same short way."""
+    """The message catalogues for Python code, with a fast lookup for those that are already loaded."""
 
     def get_translations(self) -> NullTranslations:
-        """Return the catalogue of the present language."""
-        found: NullTranslations = self.cache.get((str(_chosen()), self.domain[0])) or super().get_translations()
-        return found
+        """Return the catalogue of the current language."""
+        translations: NullTranslations = self.cache.get((str(_chosen()), self.domain[0])) or super().get_translations()
+        return translations
 
 
-def written_in(spoken: str, caller: Callable[[], str]) -> str:
-    """Return a part of a page in another language than that of its reader; for `{% call %}`."""
-    with force_locale(spoken):
+def written_in(language_code: str, caller: Callable[[], str]) -> str:
+    """Render the body of a `{% call %}` block in a language other than the reader's."""
+    with force_locale(language_code):
         return caller()
 
 
 def lang_of(data: object) -> Markup:
-    """Return the attribute by which screen readers speak Thai data as Thai on a page in another language."""
+    """Return the `lang` attribute that makes screen readers pronounce Thai data on a non-Thai page."""
     return Markup(' lang="th"') if language() != _TH and _THAI_LETTER.search(str(data)) else Markup()
 
 
 def with_lang(data: object) -> Markup:
-    """Return data marked in the same way, for where it shares its element with words of the page."""
-    mark = lang_of(data)
-    return Markup("<span{}>{}</span>").format(mark, data) if mark else escape(data)
+    """Wrap Thai data in a `<span lang="th">`, for use where it shares an element with interface text."""
+    attribute = lang_of(data)
+    return Markup("<span{}>{}</span>").format(attribute, data) if attribute else escape(data)
 
 
 @pass_eval_context
 def text(context: EvalContext, message: str, /, **variables: object) -> str:
-    """Return a message of the catalogue with its variables filled in; where markup is written, they are escaped."""
+    """Translate a message and fill in its variables, escaping them if the template uses autoescaping."""
     if variables:
         variables = {name: without_exponent(value) for name, value in variables.items()}
     if not context.autoescape:
@@ -76,7 +76,7 @@ def text(context: EvalContext, message: str, /, **variables: object) -> str:
 
 @lru_cache(maxsize=10_000)
 def _translated(_language: str, message: str) -> Markup:
-    return Markup(get_translations().ugettext(message))  # noqa: S704 - of our own catalogue, as the extension does
+    return Markup(get_translations().ugettext(message))  # noqa: S704 - The catalogue is trusted, as in Jinja.
 
 
 @lru_cache(maxsize=10_000)
@@ -85,6 +85,6 @@ def _whole(language: str, message: str) -> Markup:
 
 
 def install_texts(app: Flask) -> None:
-    """Let templates ask here; what they say and how it is gathered stays as it is."""
+    """Register the cached translation functions for templates. Template syntax and message extraction are unchanged."""
     app.jinja_env.globals.update(_=text, gettext=text, written_in=written_in)
     app.jinja_env.filters.update(lang_of=lang_of, with_lang=with_lang)

@@ -1,4 +1,4 @@
-"""Text that people type: it is kept whole and in its shape, and shown so."""
+"""Validates and displays text that users type, preserving its full length and layout."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ class TooMuchText(Exception):
 
 
 def whole(text: str, longest: int) -> str:
-    """Return what was typed into a field of a page, never a part of it.
+    """Return the normalised text of a form field. Overlong text is rejected instead of being truncated.
 
     Raises:
-        TooMuchText: It is longer than the field takes.
+        TooMuchText: The text is longer than `max_length`.
     """
     text = with_plain_lines(text)
     if len(text) > longest:
@@ -38,7 +38,7 @@ def whole(text: str, longest: int) -> str:
 
 
 def told_too_long(length: object, longest: object) -> str:
-    """Say that a text is too long; a page's script fills in the numbers by itself."""
+    """Return the error for an overlong text. The arguments may be placeholders that a page's script fills in."""
     return str(
         _(
             "This text is too long: it has %(length)s characters, and the limit is %(limit)s. Please shorten it.",
@@ -49,39 +49,39 @@ def told_too_long(length: object, longest: object) -> str:
 
 
 def with_plain_lines(text: str) -> str:
-    """Return a text with one kind of line end."""
+    """Convert all line endings to line feeds."""
     return _LINE_END.sub("\n", text)
 
 
 def with_closed_marks(text: str) -> str:
-    """Return a text whose marks of writing direction end with it, and do not turn round what stands after it."""
-    ends: list[str] = []
-    for mark in _DIRECTION.findall(text.rpartition("\n")[2]):  # those of the lines before end with their line
+    """Close any open bidirectional control characters, so that they cannot reverse the text that follows."""
+    terminators: list[str] = []
+    for mark in _DIRECTION.findall(text.rpartition("\n")[2]):  # Controls on earlier lines end with their line.
         if mark == _END_OF_ISOLATE:
-            while _END_OF_ISOLATE in ends and ends.pop() != _END_OF_ISOLATE:
+            while _END_OF_ISOLATE in terminators and terminators.pop() != _END_OF_ISOLATE:
                 pass
         elif mark != _END_OF_RUN:
-            ends.append(_END_OF_ISOLATE if mark in _ISOLATES else _END_OF_RUN)
-        elif ends[-1:] == [_END_OF_RUN]:
-            ends.pop()
-    return text + "".join(reversed(ends))
+            terminators.append(_END_OF_ISOLATE if mark in _ISOLATES else _END_OF_RUN)
+        elif terminators[-1:] == [_END_OF_RUN]:
+            terminators.pop()
+    return text + "".join(reversed(terminators))
 
 
 def as_typed(text: object) -> Markup:
-    """Return a text for a page, with its lines and blanks; lines of cells with tabs between them stand as a table."""
+    """Render text as HTML, preserving line breaks and spaces. Tab-separated lines become a table."""
     plain = with_plain_lines("" if text is None else str(text))
     if not _HAS_SHAPE.search(plain):
         return escape(plain)
     parts = []
-    for has_cells, same in groupby(plain.split("\n"), key=lambda line: "\t" in line):
-        lines = list(same)
+    for has_cells, group in groupby(plain.split("\n"), key=lambda line: "\t" in line):
+        lines = list(group)
         is_table = has_cells and len(lines) > 1
         parts.append(_table(lines) if is_table else escape("\n".join([*lines, ""])))
     return Markup('<span class="typed">{}</span>').format(Markup("").join(parts).removesuffix("\n"))
 
 
 def with_whole_places(text: str, places: str) -> Markup:
-    """Return a text as typed; the names that `places` has stay on one line, where browsers cut them (ห้วยปู|ลิง)."""
+    """Render text like `as_typed`, but stop browsers from breaking lines inside the names in `places` (ห้วยปู|ลิง)."""
     names = sorted({*_PLACE_NAME.findall(places)}, key=len, reverse=True)
     if not names:
         return as_typed(text)

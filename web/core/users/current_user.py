@@ -1,4 +1,4 @@
-"""The signed-in person as the pages see them: name, positions held today, and the one in which they act now."""
+"""The signed-in user, with their name, their current positions and the capacity in which they are working."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class Capacity:
 
     id: str
     role: str
-    unit: str  # code
+    unit: str  # The unit's code.
     title: str  # "ผู้ว่าราชการจังหวัดลำปาง"
     acting: str = ""  # "ปฏิบัติราชการแทน ตามคำสั่งที่ …"
     groups: frozenset[str] = frozenset()
@@ -25,13 +25,13 @@ class Capacity:
 
     @property
     def called(self) -> str:
-        """As what the person acts: nobody is called by the title of one for whom they stand in."""
+        """The title under which the person acts. A substitute is never shown with the holder's own title."""
         return self.in_place or self.title
 
 
 @dataclass(frozen=True, slots=True)
 class Coming:
-    """The position with which somebody begins on a later day."""
+    """A position that the person will take up on a later day."""
 
     title: str
     start: dt.datetime
@@ -39,7 +39,7 @@ class Coming:
 
 @dataclass(frozen=True)
 class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login has no types
-    """The user of Flask-Login; one for each request."""
+    """The Flask-Login user object, which is created for each request."""
 
     token: str
     session_id: int
@@ -49,24 +49,24 @@ class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login has no types
     name: str
     capacities: tuple[Capacity, ...]
     capacity: Capacity | None
-    coming: Coming | None = None  # where there is no position today, but one later
-    unread: int = 0  # messages
-    must_choose: bool = False  # somebody else has set the password: nothing opens before another one is chosen
-    must_enrol: bool = False  # the role asks for a second factor, and there is none yet: nothing else opens
-    confirmed: bool = True  # proved who they are a short while ago
+    coming: Coming | None = None  # Set if the user has no position today, but has a future one.
+    unread: int = 0  # The number of unread notifications.
+    must_choose: bool = False  # Someone else set the password, so the user must change it first.
+    must_enrol: bool = False  # The role requires two-factor authentication, which must be set up first.
+    confirmed: bool = True  # The user authenticated recently.
 
     def get_id(self) -> str:
-        """Return what the cookie keeps: the session's token, never the person's id."""
+        """Return the value for the session cookie, which is the session token and never the person's ID."""
         return self.token
 
     @property
     def all_groups(self) -> frozenset[str]:
-        """The positions of all capacities, in whichever the person acts just now."""
+        """The candidate groups of all the user's capacities, regardless of the active one."""
         return frozenset().union(*(capacity.groups for capacity in self.capacities))
 
     @property
     def actor(self) -> Actor:
-        """Who acts, for the engine and the domain."""
+        """The user as an actor for engine and domain commands."""
         if self.capacity is None:
             return Actor(self.person_id)
         return Actor(self.person_id, self.capacity.id, self.capacity.groups)

@@ -1,4 +1,4 @@
-"""What the pages ask about people: names, positions held today, who else may do a task; and working days."""
+"""The interface through which pages look up people, their positions and working days."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ class DayCounter(Protocol):
     """Counts working days between today and a due date."""
 
     def __call__(self, due: dt.datetime | None, unit: str = "") -> int | None:
-        """Count by the calendar of the unit that owes the work; without one, by the reader's."""
+        """Count by the calendar of the unit that owes the work, or by the reader's calendar if no unit is given."""
         ...
 
 
-"""Answers the working days between today and a due moment, both ways positive; None without a due moment."""
+"""The counter returns an absolute number of working days, or None if there is no due date."""
 
 
 @dataclass(frozen=True, slots=True)
 class Colleague:
-    """Somebody who may do a task too, or can be chosen for something else; the title tells what they are, and where."""
+    """A person who can also do a task or can be selected in a form. `title` gives their position and office."""
 
     id: str
     name: str
@@ -37,7 +37,7 @@ class Colleague:
 
 @dataclass(frozen=True, slots=True)
 class FoundPeople:
-    """Who was found, the likely ones first; `more` tells whether other words would show others."""
+    """The results of a people search, the likeliest first. `more` is true if there are further matches."""
 
     people: tuple[Colleague, ...]
     more: bool = False
@@ -62,38 +62,38 @@ class DemoUnit:
 
 
 class Directory(Protocol):
-    """Knows people and their positions; the organisation answers, tests bring their own."""
+    """Looks up people and their positions. The organisation area implements it, and tests supply stubs."""
 
     def capacities_of(self, session: Session, person_id: str, at: dt.datetime) -> Sequence[Capacity]:
-        """Return the positions in which a person may act at a moment, the own ones before those held for others."""
+        """Return the positions in which a person may act at a moment, their own before those held as a substitute."""
         ...
 
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
-        """Return the names of persons; unknown ones are missing."""
+        """Return people's names by ID, omitting unknown IDs."""
         ...
 
     def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
-        """Return the names of persons for what they have done; a directory that keeps earlier names adds these."""
+        """Return the names to show for past actions. An implementation that stores former names includes them."""
         return NamesThen({person: Called(name) for person, name in self.names_of(session, person_ids).items()})
 
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
-        """Return who can be chosen and has what was typed in name, position, office or address."""
+        """Return the selectable people whose name, position, office or email address contains the text."""
         ...
 
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
-        """Return somebody who was chosen, None where that one cannot be."""
+        """Return the selected person, or None if that person cannot be selected."""
         ...
 
     def group_title(self, session: Session, group: str) -> str:
-        """Return a candidate group in words: "ผู้ว่าราชการจังหวัดลำปาง"."""
+        """Return the title of a candidate group, such as "ผู้ว่าราชการจังหวัดลำปาง" (governor of Lampang)."""
         ...
 
     def group_titles(self, session: Session, groups: Collection[str]) -> dict[str, str]:
-        """Return candidate groups in words, all of them."""
+        """Return the titles of several candidate groups."""
         ...
 
     def capacity_title(self, session: Session, capacity: str) -> str:
-        """Return the words of a capacity that an act was done in; empty for none."""
+        """Return the title of the capacity in which an action was taken, or "" if there was none."""
         ...
 
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
@@ -101,7 +101,10 @@ class Directory(Protocol):
         ...
 
     def working_days(self, session: Session, start: dt.datetime, end: dt.datetime, unit: str) -> int:
-        """Count a unit's working days after the day of one moment up to that of a later one; 0 when it is not later."""
+        """Count a unit's working days after the day of `start`, up to the day of `end`.
+
+        Return 0 if `end` is not later.
+        """
         ...
 
     def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:

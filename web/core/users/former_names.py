@@ -1,4 +1,4 @@
-"""Who has done something, by the name that they had when they did it."""
+"""Shows the person behind an action under the name that they had at the time."""
 
 from __future__ import annotations
 
@@ -13,25 +13,29 @@ from workflows.organization.positions.corrections import Called
 
 @dataclass(frozen=True, slots=True)
 class NamesThen:
-    """The names of some people through time: a name that is changed rewrites nothing that was signed."""
+    """People's names over time, so that a name change does not alter what they signed earlier."""
 
     people: Mapping[str, Called]
 
     def at(self, person_id: str | None, moment: dt.datetime | None) -> str:
-        """Return the name of that moment, and today's beside it where that is another; empty of unknown people."""
+        """Return the name at that moment, followed by the current name if it differs, or "" for an unknown person."""
         person = self.people.get(person_id or "")
         if person is None:
             return ""
-        then = person.name if moment is None else person.at(moment)
-        return then if then == person.name else str(_("%(then)s (now named %(now)s)", then=then, now=person.name))
+        former_name = person.name if moment is None else person.at(moment)
+        return (
+            former_name
+            if former_name == person.name
+            else str(_("%(then)s (now named %(now)s)", then=former_name, now=person.name))
+        )
 
     def shown(self, person_id: str, moment: dt.datetime | None) -> str:
-        """Return the same, and of unknown people their id."""
+        """Return the name as `at` does, but fall back to the ID for an unknown person."""
         return self.at(person_id, moment) or person_id
 
     def both(self, asked_by: str, approved_by: str, moment: dt.datetime) -> str:
-        """Return who has asked for an act for two and who has approved it, or that one has done it alone."""
-        asker, approver = (self.shown(one, moment) for one in (asked_by, approved_by))
+        """Describe who requested and who approved a two-person action, or that one person did it alone."""
+        requester, approver = (self.shown(person_id, moment) for person_id in (asked_by, approved_by))
         if asked_by == approved_by:
-            return f"{asker} · {_('Done alone, without a second person')}"
-        return f"{_('Requested by')}: {asker} · {_('Approved by')}: {approver}"
+            return f"{requester} · {_('Done alone, without a second person')}"
+        return f"{_('Requested by')}: {requester} · {_('Approved by')}: {approver}"

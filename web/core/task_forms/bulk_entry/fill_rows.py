@@ -1,4 +1,4 @@
-"""One answer for several rows of a table: it is put into them as if typed there, and then it is looked at."""
+"""Copies one common answer into several rows of a table, which the user then reviews."""
 
 from __future__ import annotations
 
@@ -15,69 +15,73 @@ from web.core.task_forms.schema import Field, FieldType
 from web.core.task_forms.values import Raw
 
 TOGETHER: Final = "together"
-"""Stands for the row id in the names of the inputs that hold the common answer."""
+"""The row ID used in the names of the inputs that hold the common answer."""
 TICKED: Final = "ticked"
-"""Part of the name under which a list gets the ids of the rows that are meant."""
+"""The input name suffix for the IDs of the selected rows."""
 PUT: Final = "put-together"
-"""That of the button."""
+"""The input name suffix of the button that applies the common answer."""
 
 
 def answer_several(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
-    """Return what is typed once the common answer stands in its rows, and what became of it, by node of the list.
+    """Return the inputs with the common answer applied, and the result for each list by node ID.
 
-    It goes to the rows that are ticked, else to those without an answer; whichever button sent it, it is seen first.
+    The answer goes to the ticked rows, or else to the unanswered rows. Whichever button was pressed, the user sees the
+    result before it is submitted.
     """
-    now: dict[str, Sequence[str]] = dict(typed)
-    told: dict[str, Filled] = {}
+    inputs: dict[str, Sequence[str]] = dict(typed)
+    results: dict[str, Filled] = {}
     for node in tree.walk():
         if node.row or not node.field.several:
             continue
-        is_asked = bool(now.pop(f"{node.field.name}:{PUT}", ()))
-        if is_asked or any(_says(entry, now) for entry in common_fields(node.field)):
-            told[node.id] = _put(node, now)
-    return now, told
+        button_pressed = bool(inputs.pop(f"{node.field.name}:{PUT}", ()))
+        if button_pressed or any(_says(form_field, inputs) for form_field in common_fields(node.field)):
+            results[node.id] = _put(node, inputs)
+    return inputs, results
 
 
 def common_fields(parent: Field) -> list[Field]:
-    """Return the inputs in which the common answer is given; a choice among them can be emptied again."""
-    asked = (child.in_row(parent, TOGETHER) for child in parent.children if child.has_value)
-    return [replace(entry, type=FieldType.SELECT) if entry.type is FieldType.RADIO else entry for entry in asked]
+    """Return the fields of the common answer. Radio buttons become select boxes so that they can be cleared."""
+    input_fields = (child.in_row(parent, TOGETHER) for child in parent.children if child.has_value)
+    return [
+        replace(form_field, type=FieldType.SELECT) if form_field.type is FieldType.RADIO else form_field
+        for form_field in input_fields
+    ]
 
 
-def _put(node: Node, now: dict[str, Sequence[str]]) -> Filled:
+def _put(node: Node, inputs: dict[str, Sequence[str]]) -> Filled:
     parent = node.field
-    given = [entry for entry in common_fields(parent) if _says(entry, now)]
-    if not given:
+    answered_fields = [form_field for form_field in common_fields(parent) if _says(form_field, inputs)]
+    if not answered_fields:
         return Filled(_("Give the common answer first, then apply it to the rows."), (), is_done=False)
     rows = [row.row for row in node.children]
-    ticked = [row for row in rows if row in now.get(f"{parent.name}:{TICKED}", ())]
-    meant = ticked or [row for row in rows if not _says(given[0].in_row(parent, row), now)]
-    if not meant:
+    ticked = [row for row in rows if row in inputs.get(f"{parent.name}:{TICKED}", ())]
+    target_rows = ticked or [row for row in rows if not _says(answered_fields[0].in_row(parent, row), inputs)]
+    if not target_rows:
         message = _("Every row has an answer already. Tick those that are to change, or empty the common answer.")
         return Filled(message, (), is_done=False)
-    for entry in given:
-        for row in meant:
-            _copy(entry, entry.in_row(parent, row), now)
-        for name in entry.names():
-            now.pop(name, None)
-    now.pop(f"{parent.name}:{TICKED}", None)
+    for form_field in answered_fields:
+        for row in target_rows:
+            _copy(form_field, form_field.in_row(parent, row), inputs)
+        for name in form_field.names():
+            inputs.pop(name, None)
+    inputs.pop(f"{parent.name}:{TICKED}", None)
     message = ngettext(
         "The answer now appears in %(num)d row. It is a draft until you send it.",
         "The answer now appears in %(num)d rows. It is a draft until you send it.",
-        len(meant),
+        len(target_rows),
     )
     return Filled(message, ())
 
 
-def _copy(common: Field, own: Field, now: dict[str, Sequence[str]]) -> None:
-    """Let a choice give way; what was written in a row stays, and the common text comes below it."""
-    if own.type is FieldType.TEXTAREA and _says(own, now):
-        written, more = now[own.name][0].strip(), now[common.name][0].strip()
-        now[own.name] = [written if more in written else f"{written}\n{more}"]
+def _copy(common_field: Field, row_field: Field, inputs: dict[str, Sequence[str]]) -> None:
+    """Copy the common answer into a row. A long text is appended to the existing text; other values replace it."""
+    if row_field.type is FieldType.TEXTAREA and _says(row_field, inputs):
+        existing_text, common_text = inputs[row_field.name][0].strip(), inputs[common_field.name][0].strip()
+        inputs[row_field.name] = [existing_text if common_text in existing_text else f"{existing_text}\n{common_text}"]
         return
-    for source, target in zip(common.names(), own.names(), strict=True):
-        now[target] = now.get(source, ())
+    for source, target in zip(common_field.names(), row_field.names(), strict=True):
+        inputs[target] = inputs.get(source, ())
 
 
-def _says(entry: Field, typed: Raw) -> bool:
-    return any("".join(typed.get(name, ())[:1]).strip() for name in entry.names())
+def _says(form_field: Field, typed: Raw) -> bool:
+    return any("".join(typed.get(name, ())[:1]).strip() for name in form_field.names())

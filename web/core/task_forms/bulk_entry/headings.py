@@ -1,4 +1,4 @@
-"""The headings of a pasted table, as offices write them: which field each column is for."""
+"""Matches the column headings that offices use in pasted tables to the fields of a form."""
 
 from __future__ import annotations
 
@@ -29,52 +29,67 @@ _ALIKE: Final = tuple(
         _WHO,
     )
 )
-"""Words that head the same column."""
+"""Groups of headings that denote the same column."""
 _KNOWN: Final = frozenset().union(*_ALIKE)
 _BETWEEN: Final = re.compile(r"[/,()*:.\-–]|และ|หรือ")
 
 
 def is_heading(cell: str, fields: Sequence[Field]) -> bool:
-    """Tell whether a cell is nothing but what a column is called; a sentence that begins so is not."""
+    """Return whether a whole cell is a column heading. A sentence that only starts with one does not count."""
     parts = set(_parts(cell))
     return (
         _counts(cell)
         or bool(parts and parts <= _KNOWN)
-        or any(parts in (set(_parts(one.label)), set(_parts(one.untranslated.label))) for one in fields)
+        or any(
+            parts in (set(_parts(form_field.label)), set(_parts(form_field.untranslated.label)))
+            for form_field in fields
+        )
     )
 
 
 def is_recognised(cell: str, fields: Sequence[Field]) -> bool:
-    """Tell whether a heading says for sure what its column is: as a whole, or by the first of its parts."""
+    """Return whether a heading identifies its column with certainty, as a whole or by its first part."""
     return is_heading(cell, fields) or "".join(_parts(cell)[:1]) in _KNOWN
 
 
 def columns_of(cells: Sequence[str], asked: Sequence[Field]) -> list[Field | None]:
-    """Return the field of each column by its heading; an unknown one goes only into a needed field without any."""
-    named = [None if _counts(cell) else field_headed(cell, asked) for cell in cells]
-    unknown = [place for place, cell in enumerate(cells) if named[place] is None and not is_heading(cell, asked)]
-    missing = [entry for entry in asked if entry not in named]
+    """Return the field for each heading. Unknown headings go only to required fields that have no column."""
+    columns = [None if _counts(cell) else field_headed(cell, asked) for cell in cells]
+    unknown = [index for index, cell in enumerate(cells) if columns[index] is None and not is_heading(cell, asked)]
+    missing = [form_field for form_field in asked if form_field not in columns]
     if len(unknown) == len(missing):
-        for place, entry in zip(unknown, missing, strict=True):
-            named[place] = entry if entry.required else None
-    return named
+        for index, form_field in zip(unknown, missing, strict=True):
+            columns[index] = form_field if form_field.required else None
+    return columns
 
 
 def field_headed(cell: str, asked: Sequence[Field]) -> Field | None:
-    """Return the field that a heading is for, by its label or by what else such a column is called."""
+    """Return the field for a heading, matching its label or a synonym."""
     parts = _parts(cell)
-    same = next((entry for entry in asked if parts in (_parts(entry.label), _parts(entry.untranslated.label))), None)
-    if same is not None or not parts:
-        return same
-    alike = _alike(parts[0])
+    exact_match = next(
+        (
+            form_field
+            for form_field in asked
+            if parts in (_parts(form_field.label), _parts(form_field.untranslated.label))
+        ),
+        None,
+    )
+    if exact_match is not None or not parts:
+        return exact_match
+    synonyms = _alike(parts[0])
     return next(
-        (entry for entry in asked if alike and _alike("".join(_parts(entry.untranslated.label)[:1])) == alike), None
+        (
+            form_field
+            for form_field in asked
+            if synonyms and _alike("".join(_parts(form_field.untranslated.label)[:1])) == synonyms
+        ),
+        None,
     )
 
 
-def _alike(words: str) -> frozenset[str]:
-    """Return what else a column is called, by the longest known word with which its heading begins."""
-    word = max((known for known in _KNOWN if words.startswith(known)), key=len, default="")
+def _alike(heading: str) -> frozenset[str]:
+    """Return the synonyms of the longest known word with which a heading begins."""
+    word = max((known_heading for known_heading in _KNOWN if heading.startswith(known_heading)), key=len, default="")
     return next((group for group in _ALIKE if word in group), frozenset())
 
 
@@ -83,5 +98,5 @@ def _counts(cell: str) -> bool:
 
 
 def _parts(heading: str) -> list[str]:
-    plain = "".join(canonical(heading).lower().split()).replace("ความคิดเห็น", "ความเห็น")
-    return [part for part in _BETWEEN.split(plain) if part]
+    normalized = "".join(canonical(heading).lower().split()).replace("ความคิดเห็น", "ความเห็น")
+    return [part for part in _BETWEEN.split(normalized) if part]

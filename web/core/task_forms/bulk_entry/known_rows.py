@@ -1,4 +1,4 @@
-"""What the rows of a form know of whom a pasted line names, however an office is shortened."""
+"""Looks up pasted names in the existing rows of a form, allowing for abbreviated office names."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from workflows.imports.readers.pasted import row_holding
 from workflows.organization.structure.abbreviations import in_full
 
 JOINT: Final = " · "
-"""Stands between cells that went into one field, as a person and their office."""
+"""Separates cells that were combined into one field, such as a person and their office."""
 CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
 _PROVINCE: Final = "จังหวัด"
 _BETWEEN: Final = re.compile(r"[\s.]+")
@@ -27,28 +27,37 @@ _BETWEEN: Final = re.compile(r"[\s.]+")
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """A field that another list of the form shows too, with its words there by the names of that list's rows."""
+    """The values of a field that another list of the same form displays, by the names of that list's rows."""
 
     field: Field
-    by: Field  # names such a row
-    told_in: str  # the label of that list
+    by: Field  # Holds the name to look up.
+    told_in: str  # The label of the other list.
     rows: Sequence[tuple[Sequence[str], str]]
 
     def of(self, name: str) -> str:
-        """Return what stands beside a name; nothing where no row has it, or those that have it differ."""
-        said = parts_of(name)
-        found = {words for parts, words in self.rows if any(_means(one, part) for one in said for part in parts)}
-        if not found and (row := row_holding(said, [" ".join(parts) for parts, _words in self.rows])) is not None:
+        """Return the value for a name, or "" if no row matches or the matching rows disagree."""
+        pasted_parts = parts_of(name)
+        values = {
+            value
+            for parts, value in self.rows
+            if any(_means(pasted_part, part) for pasted_part in pasted_parts for part in parts)
+        }
+        if (
+            not values
+            and (row := row_holding(pasted_parts, [" ".join(parts) for parts, _value in self.rows])) is not None
+        ):
             return self.rows[row][1]
-        return found.pop() if len(found) == 1 else ""
+        return values.pop() if len(values) == 1 else ""
 
 
 class Names:
-    """Who stands in a table that holds nothing but a name and choices in each row, as that of those invited."""
+    """Detects duplicate names in a table whose rows hold only a name and choices, such as the invitees."""
 
     def __init__(self, parent: Field, rows: Sequence[str], typed: Raw) -> None:
-        asked = [one for one in parent.children if one.has_value and one.type not in CHOICES]
-        self._field = asked[0] if [one.type for one in asked] == [FieldType.TEXTFIELD] else None
+        non_choice_fields = [child for child in parent.children if child.has_value and child.type not in CHOICES]
+        self._field = (
+            non_choice_fields[0] if [child.type for child in non_choice_fields] == [FieldType.TEXTFIELD] else None
+        )
         self._rows: dict[tuple[str, ...], int] = {}
         if self._field is not None:
             for number, row in enumerate(rows, 1):
@@ -56,7 +65,7 @@ class Names:
                 self._rows.setdefault(tuple(parts_of(name)), number)
 
     def row_of(self, cells: Sequence[str], columns: Sequence[Field | None]) -> str | None:
-        """Say in which row the name of a line stands already; None where it does in none."""
+        """Return a message naming the row that already has the line's name, or None if the name is new."""
         name = self._name(cells, columns)
         number = self._rows.get(parts) if (parts := tuple(parts_of(name))) else None
         if number is None:
@@ -66,20 +75,22 @@ class Names:
         )
 
     def add(self, cells: Sequence[str], columns: Sequence[Field | None], number: int) -> list[str]:
-        """Remember a new row, and say where its office has one of its own."""
+        """Add a new row to the index, and return a warning if its office already has a row."""
         name = self._name(cells, columns)
         parts = parts_of(name)
-        others = [self._rows[part,] for part in parts if (part,) in self._rows]
+        similar_rows = [self._rows[part,] for part in parts if (part,) in self._rows]
         self._rows[tuple(parts)] = number
-        facts = {"name": name, "number": number}
+        placeholders = {"name": name, "number": number}
         return [
-            str(_("Row %(number)s: “%(name)s” may repeat row %(other)s. Remove one if so.", other=other, **facts))
-            for other in others[:1]
+            str(
+                _("Row %(number)s: “%(name)s” may repeat row %(other)s. Remove one if so.", other=other, **placeholders)
+            )
+            for other in similar_rows[:1]
         ]
 
     def _name(self, cells: Sequence[str], columns: Sequence[Field | None]) -> str:
-        named = (cell for cell, column in zip(cells, columns, strict=False) if column and column == self._field)
-        return next(named, "")
+        name_cells = (cell for cell, column in zip(cells, columns, strict=False) if column and column == self._field)
+        return next(name_cells, "")
 
 
 def written_out(name: str) -> str:
@@ -88,31 +99,39 @@ def written_out(name: str) -> str:
 
 
 def parts_of(name: str) -> list[str]:
-    """Return the person and the office of a name, each as all ways to write it have it in common."""
-    return [plain for part in name.split(JOINT) if (plain := _BETWEEN.sub("", written_out(part)).lower())]
+    """Split a name into person and office, normalised so that different spellings compare equal."""
+    return [normalized for part in name.split(JOINT) if (normalized := _BETWEEN.sub("", written_out(part)).lower())]
 
 
 def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
-    """Return the fields of a table that lists with rows of their own show under the same label, beside a name."""
-    found = []
-    for other in lists:
-        shown = [child for child in other.field.children if child.shown]
-        if not other.field.fixed_rows or not shown:
+    """Return the values that other fixed-row lists display for a table's fields, matching fields by label."""
+    known_values = []
+    for other_list in lists:
+        display_fields = [child for child in other_list.field.children if child.shown]
+        if not other_list.field.fixed_rows or not display_fields:
             continue
-        *facts, naming = shown
-        by = field_headed(naming.untranslated.label, asked)
-        for fact in facts:
-            entry = next((one for one in asked if one.untranslated.label == fact.untranslated.label), None)
-            if entry is not None and by is not None and by is not entry:
-                bases = (row.base for row in other.children)
+        *detail_fields, other_name_field = display_fields
+        name_field = field_headed(other_name_field.untranslated.label, asked)
+        for detail_field in detail_fields:
+            form_field = next(
+                (candidate for candidate in asked if candidate.untranslated.label == detail_field.untranslated.label),
+                None,
+            )
+            if form_field is not None and name_field is not None and name_field is not form_field:
+                bases = (row.base for row in other_list.children)
                 rows = [
-                    (parts_of(str(base.get(naming.key) or "")), str(without_exponent(base.get(fact.key) or "")))
+                    (
+                        parts_of(str(base.get(other_name_field.key) or "")),
+                        str(without_exponent(base.get(detail_field.key) or "")),
+                    )
                     for base in bases
                 ]
-                found.append(Known(entry, by, other.field.label, rows))
-    return found
+                known_values.append(Known(form_field, name_field, other_list.field.label, rows))
+    return known_values
 
 
-def _means(said: str, name: str) -> bool:
-    """Tell whether words are a name, or that name without its province: สสจ."""
-    return said == name or (said != _PROVINCE and said.endswith(_PROVINCE) and name.startswith(said))
+def _means(pasted_name: str, name: str) -> bool:
+    """Return whether a pasted name equals a name, or only omits its province as the abbreviation สสจ. does."""
+    return pasted_name == name or (
+        pasted_name != _PROVINCE and pasted_name.endswith(_PROVINCE) and name.startswith(pasted_name)
+    )

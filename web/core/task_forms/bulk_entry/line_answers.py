@@ -1,4 +1,4 @@
-"""What one line of a pasted sheet answers, by its words, ticks, signature and section; or why that is not sure."""
+"""Derives the answer of a pasted line from its text, ticks, signature and section, or explains why it is unclear."""
 
 from __future__ import annotations
 
@@ -17,97 +17,105 @@ from workflows.core.thai import canonical
 _TICKS: Final = frozenset({*"✓✔☑✅√/üP1\uf0fc", "✔️", "TRUE", "ใช่"})  # ü and P are ticks in Wingdings
 _CROSSES: Final = frozenset("xX×✗✘☒❌")
 _BLANKS: Final = frozenset({*"0☐□", "FALSE"})
-_BOX: Final = re.compile("[☐□]")  # the word beside it is offered, not said
+_BOX: Final = re.compile("[☐□]")  # The word beside an empty checkbox is an option, not an answer.
 _INSTEAD: Final = re.compile(r"^(?:ผู้)?แทน|(?<!ทด)(?<!ตอบ)แทน$")
-_ACTING: Final = re.compile(r"(?:รักษา(?:ราช)?การ|ปฏิบัติ(?:ราชการ|หน้าที่))\s*แทน")  # holds the post, and came
+# An acting holder attends in person.
+_ACTING: Final = re.compile(r"(?:รักษา(?:ราช)?การ|ปฏิบัติ(?:ราชการ|หน้าที่))\s*แทน")
 _WORDS: Final = re.compile(r"[\s(),:;/\-–]+")
 
 
 @dataclass(slots=True)
 class Answer:
-    """The code of a choice, or why there is none."""
+    """The option code that a line selects, or in `doubt` the reason why it selects none."""
 
     code: str = ""
     doubt: str = ""
     reasons: list[str] = field(default_factory=list)
-    by_name_only: bool = False  # nothing says so but that the name is on the list
+    by_name_only: bool = False  # The answer is implied only by the name being on the list.
 
 
 @dataclass(slots=True)
 class _Said:
+    """The indications of an answer that were collected from the cells of one line."""
+
     codes: set[str] = field(default_factory=set)
-    unread: list[str] = field(default_factory=list)  # stands where an answer is expected
-    against: list[str] = field(default_factory=list)  # words that may deny the usual answer
+    unread: list[str] = field(default_factory=list)  # Unrecognised cells where an answer is expected.
+    against: list[str] = field(default_factory=list)  # Cells that may contradict the default answer.
     is_signed: bool = False
 
 
 class Answers:
-    """Reads the entries of one sheet."""
+    """Reads the answers from the entries of one sheet."""
 
     def __init__(self, question: Question, entries: Sequence[Entry]) -> None:
         self._question = question
-        places = {at for one in entries for at, cell in enumerate(one.line.cells) if cell in _TICKS - {"1"}}
-        self._has_ticks, self._ticks_differ = bool(places), len(places) > 1
+        tick_columns = {
+            index for entry in entries for index, cell in enumerate(entry.line.cells) if cell in _TICKS - {"1"}
+        }
+        self._has_ticks, self._ticks_differ = bool(tick_columns), len(tick_columns) > 1
 
     def of(self, entry: Entry, name: str) -> Answer:
-        """Return what an entry answers; `name` is that of its row, whose words say nothing."""
-        question, said, reasons = self._question, _Said(), entry.texts(Role.REASON)
-        for written, column in entry.cells():
-            cell = canonical(written)
-            because = BECAUSE.fullmatch(written) if question.reason and column.role is Role.ANSWER else None
-            if because and question.choice(because[1]):
-                cell, reasons = because[1], [because[2], *reasons]
+        """Return the answer of an entry. Words that belong to the row's `name` are not treated as answers."""
+        question, evidence, reasons = self._question, _Said(), entry.texts(Role.REASON)
+        for raw_cell, column in entry.cells():
+            cell = canonical(raw_cell)
+            reason_match = BECAUSE.fullmatch(raw_cell) if question.reason and column.role is Role.ANSWER else None
+            if reason_match and question.choice(reason_match[1]):
+                cell, reasons = reason_match[1], [reason_match[2], *reasons]
             if cell.strip("-–—._… ") and not (cell in _BLANKS and column.role in {Role.TICK, Role.SIGNATURE}):
-                self._read(cell, column, entry, name, said)
-        answer = self._decide(entry, said)
+                self._read(cell, column, entry, name, evidence)
+        answer = self._decide(entry, evidence)
         answer.reasons = reasons
         return answer
 
-    def _read(self, cell: str, column: Column, entry: Entry, name: str, said: _Said) -> None:
+    def _read(self, cell: str, column: Column, entry: Entry, name: str, evidence: _Said) -> None:
         question, role, is_mark = self._question, column.role, cell in _TICKS
         if role is Role.TICK:
-            self._read_tick(cell, column, entry, said)
+            self._read_tick(cell, column, entry, evidence)
         elif role in {Role.REASON, Role.NOTHING, Role.FACT} or (role is Role.OTHER and cell.isdecimal()):
             return
         elif cell in _CROSSES | _BLANKS or _BOX.search(cell) or (is_mark and not self._is_plain_tick(entry, column)):
-            said.unread.append(cell)
+            evidence.unread.append(cell)
         elif role is Role.SIGNATURE and is_mark:
-            said.is_signed = True
+            evidence.is_signed = True
         elif role is not Role.OTHER or not entry.has(Role.ANSWER, Role.TICK, Role.SIGNATURE):
-            found = list(self._words(cell, name))
-            said.codes |= {code for code in (*found, column.code) if code} - {UNKNOWN}
-            said.codes -= {question.usual} if column.code and question.usual not in found else set()
-            said.against += [cell] if UNKNOWN in (*found, column.code) else []
-            said.unread += [cell] if role is Role.ANSWER and not found else []
-            said.is_signed |= role is Role.SIGNATURE and not found
+            codes = list(self._words(cell, name))
+            evidence.codes |= {code for code in (*codes, column.code) if code} - {UNKNOWN}
+            evidence.codes -= {question.usual} if column.code and question.usual not in codes else set()
+            evidence.against += [cell] if UNKNOWN in (*codes, column.code) else []
+            evidence.unread += [cell] if role is Role.ANSWER and not codes else []
+            evidence.is_signed |= role is Role.SIGNATURE and not codes
 
-    def _read_tick(self, cell: str, column: Column, entry: Entry, said: _Said) -> None:
-        """Read a cell below an answer; a cross is a tick only among several such columns of a sheet without ticks."""
-        several = sum(one.role is Role.TICK for one in entry.columns) > 1
-        is_cross = cell in _CROSSES and several and not self._has_ticks
+    def _read_tick(self, cell: str, column: Column, entry: Entry, evidence: _Said) -> None:
+        """Read a cell in a tick column.
+
+        A cross counts as a tick only if the sheet has several such columns and no ticks.
+        """
+        has_several_columns = sum(other_column.role is Role.TICK for other_column in entry.columns) > 1
+        is_cross = cell in _CROSSES and has_several_columns and not self._has_ticks
         is_named = PERSON.match(cell) and not DOUBT.search(cell)
         if cell in _TICKS or is_cross or is_named or self._question.choice(cell) == column.code:
-            said.codes.add(column.code)
+            evidence.codes.add(column.code)
         else:
-            said.unread.append(cell)
+            evidence.unread.append(cell)
 
     def _is_plain_tick(self, entry: Entry, column: Column) -> bool:
-        """Tell whether a tick can mean one thing only: by its heading, or as all ticks stand right behind the name."""
+        """Return whether a tick is unambiguous, by its heading or because all ticks directly follow the name."""
         if entry.is_headed:
             return column.role in {Role.ANSWER, Role.SIGNATURE}
         pairs = pairwise(entry.line.cells)
         return not self._ticks_differ and all(before for before, cell in pairs if cell in _TICKS)
 
     def _words(self, cell: str, name: str) -> Iterator[str]:
-        """Yield the answers in a cell, and UNKNOWN for words that sound like one."""
+        """Yield the answer codes in a cell, and UNKNOWN for words that only resemble an answer."""
         question = self._question
         if (code := question.choice(cell)) or not question.usual:
             yield from filter(None, [code])
             return
-        own, before = _WORDS.split(canonical(name)), ""
+        name_words, previous_word = _WORDS.split(canonical(name)), ""
         for word in _WORDS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
-            is_surname, before = before == "นายก." and "จังหวัด" not in word, word
-            if not word or word in own:
+            is_surname, previous_word = previous_word == "นายก." and "จังหวัด" not in word, word
+            if not word or word in name_words:
                 continue
             if code := question.choice(word):
                 yield code
@@ -116,23 +124,28 @@ class Answers:
             elif _INSTEAD.search(word) and not is_surname:
                 yield question.choice("แทน") or UNKNOWN
 
-    def _decide(self, entry: Entry, said: _Said) -> Answer:
+    def _decide(self, entry: Entry, evidence: _Said) -> Answer:
         question = self._question
-        usual, denial = question.usual, question.denial
-        codes = said.codes | ({entry.section} - {"", usual, UNKNOWN}) | ({usual} if said.is_signed else set())
-        if usual and len(codes) > 1 and denial not in codes:
-            codes -= {usual}  # who came for another has signed too
-        unread = said.unread + (said.against if codes != {denial} else [])
-        if not unread and not codes and usual and not entry.section and not entry.has(Role.SIGNATURE):
+        default_code, denial = question.usual, question.denial
+        codes = (
+            evidence.codes
+            | ({entry.section} - {"", default_code, UNKNOWN})
+            | ({default_code} if evidence.is_signed else set())
+        )
+        if default_code and len(codes) > 1 and denial not in codes:
+            codes -= {default_code}  # A representative signs too, so the signature is no contradiction.
+        unread = evidence.unread + (evidence.against if codes != {denial} else [])
+        if not unread and not codes and default_code and not entry.section and not entry.has(Role.SIGNATURE):
             unread = self._behind_the_name(entry)
         if unread:
-            told = _("“%(text)s” is not understood as “%(label)s”.", text=unread[0], label=question.asked.label)
-            return Answer(doubt=f"{told} {accepted_words(question.asked)}".strip())
+            message = _("“%(text)s” is not understood as “%(label)s”.", text=unread[0], label=question.asked.label)
+            return Answer(doubt=f"{message} {accepted_words(question.asked)}".strip())
         if len(codes) > 1:
             return Answer(doubt=differing(question, codes))
         return Answer(codes.pop()) if codes else self._without_a_word(entry)
 
     def _without_a_word(self, entry: Entry) -> Answer:
+        """Return the answer for a line in which no cell gives one."""
         if entry.has(Role.SIGNATURE):
             return Answer(doubt=_("The line has no signature."))
         if entry.has(Role.ANSWER, Role.TICK) or not self._question.usual:
@@ -142,15 +155,15 @@ class Answers:
         return Answer(self._question.usual, by_name_only=not entry.section)
 
     def _behind_the_name(self, entry: Entry) -> list[str]:
-        """Return what may be an answer in other words, in a list that seems to hold only names."""
+        """Return the cells that may be answers in unknown wording, in a list that seems to hold only names."""
         cells, rows = entry.texts(Role.NAME), self._question.rows
-        naming = [at for at, cell in enumerate(cells) if rows.named([cell]) or rows.begun([cell])]
-        behind = cells[naming[-1] + 1 :] if naming and not entry.is_headed else []
-        behind += entry.texts(Role.REMARK, Role.OTHER)
-        return [short(cell) for cell in behind if any(map(str.isalpha, cell)) and not PERSON.match(cell)]
+        name_columns = [index for index, cell in enumerate(cells) if rows.named([cell]) or rows.begun([cell])]
+        trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.is_headed else []
+        trailing_cells += entry.texts(Role.REMARK, Role.OTHER)
+        return [short(cell) for cell in trailing_cells if any(map(str.isalpha, cell)) and not PERSON.match(cell)]
 
 
 def differing(question: Question, codes: set[str]) -> str:
-    """Say that a sheet gives several answers for one row."""
-    words = "”, “".join(one.label for one in question.asked.options if one.code in codes)
-    return str(_("The sheet gives several answers: “%(words)s”.", words=words))
+    """Return the message for a row to which the sheet gives several answers."""
+    labels = "”, “".join(option.label for option in question.asked.options if option.code in codes)
+    return str(_("The sheet gives several answers: “%(words)s”.", words=labels))

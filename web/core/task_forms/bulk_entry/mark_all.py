@@ -24,7 +24,11 @@ def mark_all(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
         if not columns:
             continue
         cells = (cell.field for row in node.children for cell in row.children if cell.field.key in columns)
-        marked = {one.name: [one.mark_all.code] for one in cells if one.mark_all and not any(typed.get(one.name, ()))}
+        marked = {
+            form_field.name: [form_field.mark_all.code]
+            for form_field in cells
+            if form_field.mark_all and not any(typed.get(form_field.name, ()))
+        }
         updated |= marked
         message = ngettext(
             "%(num)d unanswered row was marked. Correct any exceptions before you submit.",

@@ -1,4 +1,4 @@
-"""One outcome for all rows that have none yet: it is put into them as if chosen there, and then it is looked at."""
+"""Applies one outcome to all undecided rows of a list, which the user then reviews."""
 
 from __future__ import annotations
 
@@ -14,55 +14,57 @@ from web.core.task_forms.values import Raw
 from workflows.plans.states import ASKS_FOR
 
 OUTCOME: Final = "all"
-"""Part of the name under which a list gets the outcome for all."""
+"""The input name suffix for the outcome that applies to all rows."""
 REMARKS: Final = "all-observations"
 SET: Final = "set-all"
-"""That of the button which puts it into the rows."""
+"""The input name suffix of the button that applies the outcome."""
 REPLACE: Final = "replace"
-"""The value of the button which says that it replaces what is chosen there."""
+"""The value of the button that also overwrites existing outcomes."""
 
 
 def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
-    """Return what is typed once the outcome for all stands in its rows, and what became of it, by node of the list.
+    """Return the inputs with the common outcome applied, and the result for each list by node ID.
 
-    Whichever button sent it, such an outcome is never recorded unseen. Rows that have an outcome keep theirs, unless
-    the button was pressed which says that it replaces them.
+    Whichever button was pressed, the user sees the result before it is recorded. Rows keep an existing outcome unless
+    the user pressed the replace button.
     """
-    now: dict[str, Sequence[str]] = dict(typed)
-    told: dict[str, Filled] = {}
+    inputs: dict[str, Sequence[str]] = dict(typed)
+    results: dict[str, Filled] = {}
     for node in tree.walk():
         if node.row or not decides_many(node.field):
             continue
         name = node.field.name
-        pressed = now.pop(f"{name}:{SET}", ())
-        if pressed or _text(now, f"{name}:{OUTCOME}") or _text(now, f"{name}:{REMARKS}"):
-            told[node.id] = _set(node, now, options, replaces=REPLACE in pressed)
-    return now, told
+        pressed = inputs.pop(f"{name}:{SET}", ())
+        if pressed or _text(inputs, f"{name}:{OUTCOME}") or _text(inputs, f"{name}:{REMARKS}"):
+            results[node.id] = _set(node, inputs, options, replaces=REPLACE in pressed)
+    return inputs, results
 
 
-def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
+def _set(node: Node, inputs: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
     name = node.field.name
-    code, remarks = _text(now, f"{name}:{OUTCOME}"), _text(now, f"{name}:{REMARKS}")
+    code, remarks = _text(inputs, f"{name}:{OUTCOME}"), _text(inputs, f"{name}:{REMARKS}")
     offered = options(next(child for child in node.field.children if child.key == DECISION))
     chosen = next((option for option in offered if option.code == code), None)
-    if chosen is None or ASKS_FOR.get(code) == "comment":  # what needs a reason is decided plan by plan
+    if chosen is None or ASKS_FOR.get(code) == "comment":  # Outcomes that need a reason are set per plan.
         return Filled(_("Choose the outcome for all first, then apply it to the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
-    free = [row for row in rows if replaces or not _text(now, row[DECISION])]
-    for row in free:
-        now[row[DECISION]] = [code]
-        if remarks and OBSERVATIONS in row and remarks not in _text(now, row[OBSERVATIONS]):
-            now[row[OBSERVATIONS]] = ["\n".join(filter(None, [_text(now, row[OBSERVATIONS]), remarks]))]
-    if not free:
+    target_rows = [row for row in rows if replaces or not _text(inputs, row[DECISION])]
+    for row in target_rows:
+        inputs[row[DECISION]] = [code]
+        if remarks and OBSERVATIONS in row and remarks not in _text(inputs, row[OBSERVATIONS]):
+            inputs[row[OBSERVATIONS]] = ["\n".join(filter(None, [_text(inputs, row[OBSERVATIONS]), remarks]))]
+    if not target_rows:
         message = _("Every plan has an outcome already; nothing was changed. Empty “One outcome for all” to continue.")
         return Filled(message, (), is_done=False)
-    del now[f"{name}:{OUTCOME}"]
-    now.pop(f"{name}:{REMARKS}", None)
+    del inputs[f"{name}:{OUTCOME}"]
+    inputs.pop(f"{name}:{REMARKS}", None)
     message = _(
         "“%(outcome)s” has been applied to %(count)s of %(all)s plans. Nothing is recorded until you review and "
         "submit.",
-        outcome=chosen.label, count=len(free), all=len(rows),
-    )  # fmt: skip
+        outcome=chosen.label,
+        count=len(target_rows),
+        all=len(rows),
+    )
     return Filled(message, ())
 
 

@@ -1,4 +1,4 @@
-"""What a paste leaves to look at; a remark about empty inputs lasts until they are filled in."""
+"""The report on a paste. A remark about empty inputs remains until they are filled in."""
 
 from __future__ import annotations
 
@@ -14,75 +14,81 @@ from workflows.imports.readers.pasted import Line
 
 Typed = dict[str, Sequence[str]]
 Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
-"""Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
-_QUOTED: Final = 60  # letters by which a long text is known
+"""Converts a cell into the inputs of a field. The result is empty if the cell does not fit the field."""
+_QUOTED: Final = 60  # Enough characters to recognise a long text.
 
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """One line of the report, and the names of the inputs that it asks to fill in."""
+    """One message of the report, with the names of the inputs that the user should fill in."""
 
     text: str
     about: Sequence[str] = ()
 
     @property
     def carried(self) -> str:
-        """The line in which it goes along with the form."""
+        """The remark serialised as one line, which the browser sends back with the form."""
         return "\t".join([tidy(self.text), *self.about])
 
 
 @dataclass(slots=True)
 class Put:
-    """How many lines went into rows, which into none, and what is to be looked at."""
+    """Collects how many pasted lines were applied, which were not, and what the user should review."""
 
     count: int = 0
-    repeated: int = 0  # stood in a row already
-    unread: int = 0  # a remark says why
-    left: list[Line] = field(default_factory=list)  # for which there is no room
-    strangers: list[Line] = field(default_factory=list)  # name nobody of a list with fixed rows
-    came: list[Line] = field(default_factory=list)  # those of them that give the usual answer: only who they are
-    refusal: str = ""  # why nothing was put anywhere
+    repeated: int = 0  # Lines that were already in a row.
+    unread: int = 0  # Lines that could not be read. A remark gives the reason.
+    left: list[Line] = field(default_factory=list)  # Lines beyond the row limit.
+    strangers: list[Line] = field(default_factory=list)  # Lines that match none of the fixed rows.
+    came: list[Line] = field(default_factory=list)  # Unmatched names with the default answer.
+    refusal: str = ""  # The reason why the whole paste was rejected.
     remarks: list[str] = field(default_factory=list)
-    about: dict[str, Sequence[str]] = field(default_factory=dict)  # by remark
+    about: dict[str, Sequence[str]] = field(default_factory=dict)  # The input names for each remark.
 
     def ask(self, remark: str, names: Iterable[str]) -> None:
-        """Add a remark that is settled once these inputs are filled in."""
+        """Add a remark that disappears once the named inputs are filled in."""
         self.remarks.append(remark)
         self.about[remark] = [*self.about.get(remark, ()), *names]
 
     def leave_out_titles(self, lines: Iterable[Line]) -> None:
-        """Say of lines above the headings that they went nowhere."""
+        """Add a remark for each line that was skipped because it is above the headings."""
         texts = (line.text for line in lines if line.text)
         self.remarks += [_("“%(text)s” appears above the headings and was left out.", text=text) for text in texts]
 
-    def tell_guessed(self, heading: str, entry: Field) -> None:
-        """Say into which field a column went whose heading is not known."""
-        facts = {"heading": short(heading), "label": entry.label}
-        told = _("Column “%(heading)s” was taken to mean “%(label)s”. If it does not, undo the paste.", **facts)
-        self.remarks += [] if told in self.remarks else [told]
+    def tell_guessed(self, heading: str, form_field: Field) -> None:
+        """Add a remark naming the field that received a column with an unknown heading."""
+        placeholders = {"heading": short(heading), "label": form_field.label}
+        message = _(
+            "Column “%(heading)s” was taken to mean “%(label)s”. If it does not, undo the paste.", **placeholders
+        )
+        self.remarks += [] if message in self.remarks else [message]
 
     def tell_joined(self, lines: Sequence[Line]) -> None:
-        """Say which lines were read as part of the row above them."""
+        """Add a remark listing the lines that were read as part of the row above them."""
         if lines:
             texts = "”, “".join(short(line.text) for line in lines)
             self.remarks.append(_("Read as further paragraphs of the row above them: “%(texts)s”.", texts=texts))
 
 
 def read_carried(text: str) -> list[Remark]:
-    """Return the remarks that a form has brought along."""
-    return [Remark(words, about) for words, *about in (line.split("\t") for line in text.splitlines()) if words]
+    """Parse the serialised remarks that the browser sent back with the form."""
+    return [
+        Remark(message, input_names)
+        for message, *input_names in (line.split("\t") for line in text.splitlines())
+        if message
+    ]
 
 
 def short(text: str) -> str:
     """Return the beginning of a text, in one line."""
-    plain = tidy(text)
-    return plain if len(plain) <= _QUOTED else f"{plain[:_QUOTED]}…"
+    single_line = tidy(text)
+    return single_line if len(single_line) <= _QUOTED else f"{single_line[:_QUOTED]}…"
 
 
-def accepted_words(entry: Field, cell: str = "") -> str:
-    """Say which words a choice takes, or between which of them a cell does not decide."""
-    meant = [one.label for one in entry.options if cell in one.also]
-    if meant:
-        return str(_("It may mean: %(words)s.", words=", ".join(meant)))
-    words = ", ".join(one.label for one in entry.options)
-    return str(_("Accepted values: %(words)s.", words=words)) if words else ""
+def accepted_words(form_field: Field, cell: str = "") -> str:
+    """Return a message listing the options that an ambiguous cell may mean, or else all options of the field."""
+    candidate_labels = [option.label for option in form_field.options if cell in option.also]
+    if candidate_labels:
+        return str(_("It may mean: %(words)s.", words=", ".join(candidate_labels)))
+    labels = ", ".join(option.label for option in form_field.options)
+    return str(_("Accepted values: %(words)s.", words=labels)) if labels else ""

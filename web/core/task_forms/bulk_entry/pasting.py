@@ -30,183 +30,203 @@ from workflows.imports.readers.values.date_order import writes_month_first
 from workflows.imports.readers.values.dates import read_cell
 
 UNPASTE: Final = "unpaste"
-"""Part of the name of the button that does it; its value says what the paste has changed."""
+"""The input name suffix of the undo button, whose value records what the paste changed."""
 
 PASTED: Final = "pasted"
-"""Part of the name under which a list gets what was pasted."""
+"""The input name suffix for the text that was pasted into a list."""
 FILL: Final = "fill"
-"""That of the button which puts it into the rows."""
+"""The input name suffix of the button that puts the pasted text into the rows."""
 _WORDS: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA, FieldType.NUMBER})
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT, FieldType.REFERENCE})
-_PARTICLES: Final = re.compile("ไว้|แล้ว|ครับ|ค่ะ")  # they leave a choice what it is: รับไว้, มาแล้ว
+# Thai particles that do not change an answer: รับไว้, มาแล้ว.
+_PARTICLES: Final = re.compile("ไว้|แล้ว|ครับ|ค่ะ")
 OptionsOf = Callable[[Field], Sequence[Option]]
 
 
 def way_back(names: Sequence[str], before: Raw, after: Raw) -> str:
-    """Return what the button sends of the lists into which a paste may go; nothing where it has changed nothing."""
-    ways = [_way(name, before, after) for name in names]
-    return json.dumps({**ways[0], "others": ways[1:]}) if any(any(way.values()) for way in ways) else ""
+    """Return the value of the undo button for the named lists, or "" if the paste changed nothing."""
+    changes = [_way(name, before, after) for name in names]
+    return json.dumps({**changes[0], "others": changes[1:]}) if any(any(change.values()) for change in changes) else ""
 
 
 def _way(name: str, before: Raw, after: Raw) -> dict[str, object]:
-    rows = f"{name}:row"
-    added = set(after.get(rows, ())) - set(before.get(rows, ()))
-    left_out = {"", *added}
-    stood = {
+    """Return the rows that a paste added to a list and the previous values of the cells that it changed."""
+    rows_input = f"{name}:row"
+    added = set(after.get(rows_input, ())) - set(before.get(rows_input, ()))
+    ignored_rows = {"", *added}
+    previous_values = {
         cell: "".join(before.get(cell, ()))
         for cell in after
-        if _row_of(name, cell) not in left_out and "".join(after[cell]) != "".join(before.get(cell, ()))
+        if _row_of(name, cell) not in ignored_rows and "".join(after[cell]) != "".join(before.get(cell, ()))
     }
-    return {"added": sorted(added), "stood": stood}
+    return {"added": sorted(added), "stood": previous_values}
 
 
 def go_back(names: Sequence[str], sent: str, now: dict[str, Sequence[str]]) -> bool:
-    """Take a paste out of what is typed; what was typed elsewhere since stays. False where `sent` is no way back."""
+    """Undo a paste, keeping later edits to other cells. Return False if `undo_data` is invalid."""
     try:
-        first = json.loads(sent)
-        ways = [
-            ({str(row) for row in way["added"]}, {cell: str(text) for cell, text in way["stood"].items()})
-            for way in (first, *first.get("others", ()))
+        first_change = json.loads(sent)
+        changes = [
+            ({str(row) for row in change["added"]}, {cell: str(text) for cell, text in change["stood"].items()})
+            for change in (first_change, *first_change.get("others", ()))
         ]
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return False
-    for name, (added, stood) in zip(names, ways, strict=False):
-        _take_out(name, added, stood, now)
+    for name, (added, previous_values) in zip(names, changes, strict=False):
+        _take_out(name, added, previous_values, now)
     return True
 
 
-def _take_out(name: str, added: set[str], stood: dict[str, str], now: dict[str, Sequence[str]]) -> None:
-    for cell in [cell for cell in now if _row_of(name, cell) in added]:
-        del now[cell]
+def _take_out(name: str, added: set[str], previous_values: dict[str, str], inputs: dict[str, Sequence[str]]) -> None:
+    for cell in [cell for cell in inputs if _row_of(name, cell) in added]:
+        del inputs[cell]
     if added:
-        now[f"{name}:row"] = [row for row in now.get(f"{name}:row", ()) if row not in added]
-    now.update({cell: [text] for cell, text in stood.items() if _row_of(name, cell)})
+        inputs[f"{name}:row"] = [row for row in inputs.get(f"{name}:row", ()) if row not in added]
+    inputs.update({cell: [text] for cell, text in previous_values.items() if _row_of(name, cell)})
 
 
 def _row_of(name: str, cell: str) -> str:
-    """Return the row of the list to which an input belongs, if it does."""
-    row, inside, _key = cell.removeprefix(f"{name}:").partition(":")
-    return row if inside and cell.startswith(f"{name}:") else ""
+    """Return the ID of the row to which an input belongs, or "" if it is in no row of this list."""
+    row, separator, _key = cell.removeprefix(f"{name}:").partition(":")
+    return row if separator and cell.startswith(f"{name}:") else ""
 
 
 @dataclass(frozen=True, slots=True)
 class Filled:
-    """What became of pasted lines; `left` are those that went into no row, as people read them."""
+    """The result of a paste or other bulk entry. `left` holds messages about the lines that were not applied."""
 
     message: str
     left: Sequence[str]
-    is_done: bool = True  # else something is wrong, and nothing was put anywhere
-    way_back: str = ""  # what the button sends that takes it back
-    about: Mapping[str, Sequence[str]] | None = None  # by line of `left`: the inputs that it asks to fill in
+    is_done: bool = True  # False if there was an error and nothing was applied.
+    way_back: str = ""  # The value of the undo button.
+    about: Mapping[str, Sequence[str]] | None = None  # The inputs to fill in, for each message in `left`.
 
     @property
     def remarks(self) -> list[Remark]:
-        """What is left to look at."""
+        """The remarks that the user should review."""
         return [Remark(text, (self.about or {}).get(text, ())) for text in self.left]
 
 
 def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
-    """Return what is typed once pasted lines stand in their rows, and what became of them, by node of the list.
+    """Return the inputs with the pasted lines applied, and the result for each list by node ID.
 
-    What no line speaks of stays as it was typed; where a line has a row and cannot be read, the row is emptied: what
-    stood there is not what was pasted. Where no line can be read, nothing changes.
+    Rows that no line matches keep their input. If a line matches a row but cannot be read, the row is cleared so that
+    its old value does not look pasted. If no line can be read, nothing changes.
     """
-    now: dict[str, Sequence[str]] = dict(typed)
-    filled: dict[str, Filled] = {}
+    inputs: dict[str, Sequence[str]] = dict(typed)
+    results: dict[str, Filled] = {}
     for node in tree.walk():
         name = node.field.name
         if not node.field.pasted or node.row:
             continue
-        is_asked = bool(now.pop(f"{name}:{FILL}", ()))
-        text = "".join(now.pop(f"{name}:{PASTED}", ()))
+        button_pressed = bool(inputs.pop(f"{name}:{FILL}", ()))
+        text = "".join(inputs.pop(f"{name}:{PASTED}", ()))
         lists = [name, *([others.field.name] if (others := others_of(node.field, tree)) else [])]
-        if go_back(lists, "".join(now.pop(f"{name}:{UNPASTE}", ())), now):
-            filled[node.id] = Filled(_("The paste has been undone."), ())
+        if go_back(lists, "".join(inputs.pop(f"{name}:{UNPASTE}", ())), inputs):
+            results[node.id] = Filled(_("The paste has been undone."), ())
         elif text.strip():
-            before = dict(now)
-            filled[node.id] = replace(
-                _fill(node, read_lines(text), now, options, tree), way_back=way_back(lists, before, now)
+            before = dict(inputs)
+            results[node.id] = replace(
+                _fill(node, read_lines(text), inputs, options, tree), way_back=way_back(lists, before, inputs)
             )
-        elif is_asked:
-            filled[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
-    return now, filled
+        elif button_pressed:
+            results[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
+    return inputs, results
 
 
-def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], options: OptionsOf, tree: Tree) -> Filled:
+def _fill(
+    node: Node, lines: Sequence[Line], inputs: dict[str, Sequence[str]], options: OptionsOf, tree: Tree
+) -> Filled:
+    """Write pasted lines into the inputs of one list and describe the result."""
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
-    before = dict(now)
+    before = dict(inputs)
     if takes_cells(node.field):
-        beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
-        written = partial(_written, options=options, month_first=month_first)
-        put, others = put_cells(node, lines, now, written, beside), others_of(node.field, tree)
-        has_others = others is not None and put_others(others, put, now, written)
-        told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
-        if put.refusal:
-            return Filled(put.refusal, (), is_done=False)
-        if (put.strangers or has_others) and not put.count and not put.unread:
-            return Filled(_("No pasted line names a row of this list."), told)
-        return Filled(
-            _message(put.count, len(put.left) + put.unread, put.repeated, is_emptied=bool(put.about)),
-            told,
-            about=put.about,
+        fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
+        convert_cell = partial(_written, options=options, month_first=month_first)
+        report, others = put_cells(node, lines, inputs, convert_cell, fixed_lists), others_of(node.field, tree)
+        has_others = others is not None and put_others(others, report, inputs, convert_cell)
+        remarks = (
+            *_told(report.left),
+            *(_stranger(line, node.field, tree) for line in report.strangers),
+            *report.remarks,
         )
-    found: list[tuple[Sequence[Node], Line, Sequence[str]]]
-    again: set[int] = set()
+        if report.refusal:
+            return Filled(report.refusal, (), is_done=False)
+        if (report.strangers or has_others) and not report.count and not report.unread:
+            return Filled(_("No pasted line names a row of this list."), remarks)
+        return Filled(
+            _message(report.count, len(report.left) + report.unread, report.repeated, is_emptied=bool(report.about)),
+            remarks,
+            about=report.about,
+        )
+    assignments: list[tuple[Sequence[Node], Line, Sequence[str]]]
+    repeated_indexes: set[int] = set()
     if node.field.fixed_rows:
         names = [_name_of(row) for row in node.children]
         placed = place(lines, names)
-        found = [
+        assignments = [
             (node.children[row].children, line, without_name(line, names[row])) for row, line in placed.rows.items()
         ]
-        left = list(placed.left)
-        passed_over = [name for row, name in enumerate(names) if row not in placed.rows]
+        unread_lines = list(placed.left)
+        unmatched_names = [name for row, name in enumerate(names) if row not in placed.rows]
     else:
-        said = [_entries(node.field.children, line.cells, options, month_first=month_first) or {} for line in lines]
-        again = repeated_among(node.field, said, now)
-        made, left = _new_rows(node.field, [line for at, line in enumerate(lines) if at not in again], now)
-        found = [(fields, line, line.cells) for fields, line in made]
-        passed_over = []
+        line_inputs = [
+            _entries(node.field.children, line.cells, options, month_first=month_first) or {} for line in lines
+        ]
+        repeated_indexes = repeated_among(node.field, line_inputs, inputs)
+        added_rows, unread_lines = _new_rows(
+            node.field, [line for index, line in enumerate(lines) if index not in repeated_indexes], inputs
+        )
+        assignments = [(fields, line, line.cells) for fields, line in added_rows]
+        unmatched_names = []
     count = 0
-    for fields, line, cells in found:
-        entries = _entries([child.field for child in fields], cells, options, month_first=month_first)
-        if entries is None:
-            left.append(line)
+    for fields, line, cells in assignments:
+        row_inputs = _entries([child.field for child in fields], cells, options, month_first=month_first)
+        if row_inputs is None:
+            unread_lines.append(line)
             if node.field.fixed_rows:
-                now |= {
-                    name: [""] for child in fields if child.field.has_value for name in _inputs_of(child.field, now)
+                inputs |= {
+                    name: [""] for child in fields if child.field.has_value for name in _inputs_of(child.field, inputs)
                 }
             continue
-        now |= entries
+        inputs |= row_inputs
         count += 1
     if node.field.fixed_rows and not count:
-        _restore(node.field, before, now)
-    told = _told(left)
-    if len(passed_over) <= count:  # else only some rows were meant
-        told += tuple(str(_("No line for “%(name)s”: its value is unchanged.", name=name)) for name in passed_over)
-    return Filled(_message(count, len(left), len(again)), told)
+        _restore(node.field, before, inputs)
+    remarks = _told(unread_lines)
+    if len(unmatched_names) <= count:  # Otherwise the paste was evidently meant for only some rows.
+        remarks += tuple(
+            str(_("No line for “%(name)s”: its value is unchanged.", name=name)) for name in unmatched_names
+        )
+    return Filled(_message(count, len(unread_lines), len(repeated_indexes)), remarks)
 
 
-def _restore(entry: Field, before: Raw, now: dict[str, Sequence[str]]) -> None:
-    """Let the inputs of a list hold what they held before."""
-    for name in _inputs_of(entry, now):
+def _restore(list_field: Field, before: Raw, inputs: dict[str, Sequence[str]]) -> None:
+    """Reset the inputs of a list to their previous values."""
+    for name in _inputs_of(list_field, inputs):
         if name in before:
-            now[name] = before[name]
+            inputs[name] = before[name]
         else:
-            del now[name]
+            del inputs[name]
 
 
-def _stranger(line: Line, entry: Field, tree: Tree) -> str:
-    """Say that a line names nobody of a list, and in which long text of the form it can be written down."""
-    among = next((child.label for child in reversed(entry.children) if child.shown), entry.label)
-    told = _(
-        "Line %(number)s: “%(text)s” was not found among “%(label)s”.", number=line.number, text=line.text, label=among
+def _stranger(line: Line, list_field: Field, tree: Tree) -> str:
+    """Return the message for a line that matches no row, suggesting a text area in which to note it instead."""
+    column_label = next((child.label for child in reversed(list_field.children) if child.shown), list_field.label)
+    message = _(
+        "Line %(number)s: “%(text)s” was not found among “%(label)s”.",
+        number=line.number,
+        text=line.text,
+        label=column_label,
     )
-    texts = (one.field for one in tree.walk() if tree.row_of(one) is None and one.field.type is FieldType.TEXTAREA)
-    where = next((one.label for one in texts if one.has_value), None)
-    if where is None:
-        return str(told)
-    advice = _("If it is none of them, write it down in “%(label)s”.", label=where)
-    return f"{told} {advice}"
+    text_areas = (
+        node.field for node in tree.walk() if tree.row_of(node) is None and node.field.type is FieldType.TEXTAREA
+    )
+    text_area_label = next((text_area.label for text_area in text_areas if text_area.has_value), None)
+    if text_area_label is None:
+        return str(message)
+    advice = _("If it is none of them, write it down in “%(label)s”.", label=text_area_label)
+    return f"{message} {advice}"
 
 
 def _inputs_of(field: Field, typed: Raw) -> list[str]:
@@ -214,21 +234,23 @@ def _inputs_of(field: Field, typed: Raw) -> list[str]:
 
 
 def _new_rows(
-    parent: Field, lines: Sequence[Line], now: dict[str, Sequence[str]]
+    parent: Field, lines: Sequence[Line], inputs: dict[str, Sequence[str]]
 ) -> tuple[list[tuple[Sequence[Node], Line]], list[Line]]:
-    """Add a row for each line to a list that takes any number, and return those for which there is no room.
+    """Add a row for each line to an extensible list. Return the new rows and the lines beyond the row limit.
 
-    A line that repeats the labels is none.
+    A line that repeats the field labels is skipped.
     """
     labels = [canonical(child.label) for child in parent.children]
     source_labels = [canonical(child.untranslated.label) for child in parent.children]
     lines = [
         line for line in lines if line.text and [cell for cell in line.cells if cell] not in (labels, source_labels)
     ]
-    known = list(now.get(f"{parent.name}:row", ()))
-    first = 1 + max((int(row[1:]) for row in known if row.startswith("n") and row[1:].isdecimal()), default=-1)
-    names = [f"n{first + number}" for number in range(min(len(lines), MAX_ROWS - len(known)))]
-    now[f"{parent.name}:row"] = [*known, *names]
+    existing_rows = list(inputs.get(f"{parent.name}:row", ()))
+    first_number = 1 + max(
+        (int(row[1:]) for row in existing_rows if row.startswith("n") and row[1:].isdecimal()), default=-1
+    )
+    names = [f"n{first_number + number}" for number in range(min(len(lines), MAX_ROWS - len(existing_rows)))]
+    inputs[f"{parent.name}:row"] = [*existing_rows, *names]
     rows = [[Node(child.in_row(parent, name)) for child in parent.children] for name in names]
     return list(zip(rows, lines, strict=False)), list(lines[len(rows) :])
 
@@ -236,54 +258,77 @@ def _new_rows(
 def _entries(
     fields: Sequence[Field], cells: Sequence[str], options: OptionsOf, *, month_first: bool
 ) -> dict[str, Sequence[str]] | None:
-    """Return what the inputs of a row hold by these cells, taken in their order; None where that is not certain."""
-    asked = [field for field in fields if field.has_value]
-    found: dict[str, Sequence[str]] = {}
-    rest = [cell for cell in cells if cell]
-    for field in asked:
-        readable = ((at, _written(field, cell, options, month_first=month_first)) for at, cell in enumerate(rest))
-        at, entry = next(((at, entry) for at, entry in readable if entry), (0, None))
-        if entry is None:
+    """Return the inputs of a row from cells taken in order, or None if the assignment is ambiguous."""
+    input_fields = [field for field in fields if field.has_value]
+    row_inputs: dict[str, Sequence[str]] = {}
+    remaining_cells = [cell for cell in cells if cell]
+    for field in input_fields:
+        readable = (
+            (index, _written(field, cell, options, month_first=month_first))
+            for index, cell in enumerate(remaining_cells)
+        )
+        index, field_inputs = next(
+            ((index, field_inputs) for index, field_inputs in readable if field_inputs), (0, None)
+        )
+        if field_inputs is None:
             continue
-        found |= entry
-        rest = rest[at + 1 :]
-    only = asked[0] if len(asked) == 1 else None
-    if only is not None and any(_written(only, cell, options, month_first=month_first) for cell in rest):
-        return None  # two dates, and one is asked for
-    return found or None
+        row_inputs |= field_inputs
+        remaining_cells = remaining_cells[index + 1 :]
+    only_field = input_fields[0] if len(input_fields) == 1 else None
+    if only_field is not None and any(
+        _written(only_field, cell, options, month_first=month_first) for cell in remaining_cells
+    ):
+        return None  # For example, the line has two dates but the row takes one.
+    return row_inputs or None
 
 
 def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) -> Mapping[str, Sequence[str]]:
-    """Return what somebody would have typed into a field for a cell; nothing where it does not fit."""
+    """Return the inputs that a user would have typed for a cell, or nothing if it does not fit the field."""
     if field.type is FieldType.DATETIME and field.subtype == "date":
-        told = read_cell(cell, month_first=month_first)
-        return show_value(field, told.first) if told is not None and told.first == told.last else {}
+        date_range = read_cell(cell, month_first=month_first)
+        return (
+            show_value(field, date_range.first)
+            if date_range is not None and date_range.first == date_range.last
+            else {}
+        )
     if field.type in _CHOICES:
-        said = canonical(cell)
-        words = {said, _PARTICLES.sub("", said).strip() or said}
-        same = [one for one in options(field) if said in map(canonical, (one.label, one.source_label, one.code))][:1]
-        same = same or [one for one in options(field) if words & {*map(canonical, (one.source_label, *one.also))}]
-        return {field.name: [same[0].code]} if len(same) == 1 else {}  # a word of two choices decides nothing
+        text = canonical(cell)
+        variants = {text, _PARTICLES.sub("", text).strip() or text}
+        matches = [
+            option
+            for option in options(field)
+            if text in map(canonical, (option.label, option.source_label, option.code))
+        ][:1]
+        matches = matches or [
+            option for option in options(field) if variants & {*map(canonical, (option.source_label, *option.also))}
+        ]
+        return {field.name: [matches[0].code]} if len(matches) == 1 else {}  # Ambiguous words select nothing.
     if field.type is FieldType.NUMBER and not any(char.isdecimal() for char in plain_digits(cell)):
         return {}
     return {field.name: [cell if field.type is FieldType.TEXTAREA else tidy(cell)]} if field.type in _WORDS else {}
 
 
 def _name_of(row: Node) -> str:
-    shown = (str(without_exponent(row.base.get(child.field.key) or "")) for child in row.children if child.field.shown)
-    return " ".join(filter(None, shown))
+    texts = (str(without_exponent(row.base.get(child.field.key) or "")) for child in row.children if child.field.shown)
+    return " ".join(filter(None, texts))
 
 
-def _message(count: int, left: int, repeated: int, *, is_emptied: bool = False) -> str:
+def _message(count: int, unread_count: int, repeated: int, *, is_emptied: bool = False) -> str:
     if not (count or repeated or is_emptied):
         return str(_("None of the pasted lines could be read. What was there stays."))
-    told = ngettext(
+    applied_message = ngettext(
         "%(num)d line was put into its row. Please check it.",
         "%(num)d lines were put into their rows. Please check them.",
         count,
     )
-    more = ngettext("%(num)d line could not be read.", "%(num)d lines could not be read.", left) if left else ""
-    return " ".join(filter(None, [told if count else "", told_repeated(repeated) if repeated else "", more]))
+    unread_message = (
+        ngettext("%(num)d line could not be read.", "%(num)d lines could not be read.", unread_count)
+        if unread_count
+        else ""
+    )
+    return " ".join(
+        filter(None, [applied_message if count else "", told_repeated(repeated) if repeated else "", unread_message])
+    )
 
 
 def _told(lines: Sequence[Line]) -> tuple[str, ...]:
@@ -291,40 +336,44 @@ def _told(lines: Sequence[Line]) -> tuple[str, ...]:
     return tuple(str(_("Line %(number)s: %(text)s", number=line.number, text=line.text)) for line in ordered)
 
 
-def others_of(entry: Field, tree: Tree) -> Node | None:
-    """Return the table for other names: one of any number of rows, which begins with a line of text."""
-    tables = (one for one in tree.walk() if one.field.table and not (one.row or one.field.fixed_rows))
-    found = next((one for one in tables if one.field.key == entry.others), None)
-    return found if found is not None and found.field.children[0].type is FieldType.TEXTFIELD else None
+def others_of(list_field: Field, tree: Tree) -> Node | None:
+    """Return the table for unmatched names. It must be extensible and start with a text field."""
+    tables = (node for node in tree.walk() if node.field.table and not (node.row or node.field.fixed_rows))
+    table = next((node for node in tables if node.field.key == list_field.others), None)
+    return table if table is not None and table.field.children[0].type is FieldType.TEXTFIELD else None
 
 
-def put_others(others: Node, put: Put, now: Typed, written: Written) -> bool:
-    """Take out of `put` the strangers that give the usual answer, such as "came"; tells whether any were.
+def put_others(others: Node, report: Put, now: Typed, convert_cell: Written) -> bool:
+    """Move unmatched lines with the default answer, such as "attended", to `others`. Return whether any moved.
 
-    Who stayed away or sent somebody was asked to come: such a line means a row that was not found.
+    Anyone who was absent or sent a representative must have been invited. Such a line therefore belongs to a fixed row
+    that was not recognised, and is not moved.
     """
-    rows = ((line.number, _cells(line, others.field, written)) for line in put.came)
-    taken = [Line(number, cells, cells) for number, cells in rows if cells[0]]
-    if not taken:
+    rows = ((line.number, _cells(line, others.field, convert_cell)) for line in report.came)
+    attendee_lines = [Line(number, cells, cells) for number, cells in rows if cells[0]]
+    if not attendee_lines:
         return False
-    added = add_rows(others, taken, now, written, start=(0, 0), known=())
-    placed = {line.number for line in taken} - {line.number for line in added.left}
-    put.strangers = [line for line in put.strangers if line.number not in placed]
-    facts = {"names": "”, “".join(line.cells[0] for line in taken if line.number in placed), "list": others.field.label}
-    told = _(
+    others_report = add_rows(others, attendee_lines, now, convert_cell, start=(0, 0), known=())
+    placed = {line.number for line in attendee_lines} - {line.number for line in others_report.left}
+    report.strangers = [line for line in report.strangers if line.number not in placed]
+    placeholders = {
+        "names": "”, “".join(line.cells[0] for line in attendee_lines if line.number in placed),
+        "list": others.field.label,
+    }
+    message = _(
         "Not found in this list, so added to “%(list)s”: “%(names)s”. Remove anyone who already has a row here.",
-        **facts,
+        **placeholders,
     )
-    put.remarks[:0] = [told] if placed else []
-    put.remarks += added.remarks
+    report.remarks[:0] = [message] if placed else []
+    report.remarks += others_report.remarks
     return bool(placed)
 
 
-def _cells(line: Line, table: Field, written: Written) -> list[str]:
-    """Return a line as a row of the table: the name with its office, and its choices; no numbers."""
+def _cells(line: Line, table: Field, convert_cell: Written) -> list[str]:
+    """Convert a line into a table row of the name and office followed by the choices. Numbers are dropped."""
     cells = [cell for cell in line.cells if any(map(str.isalpha, cell))]
-    chosen = [
-        next((cell for cell in cells if entry.type in CHOICES and written(entry, cell)), "")
-        for entry in table.children[1:]
+    choice_cells = [
+        next((cell for cell in cells if form_field.type in CHOICES and convert_cell(form_field, cell)), "")
+        for form_field in table.children[1:]
     ]
-    return [JOINT.join(dict.fromkeys(cell for cell in cells if cell not in chosen)), *chosen]
+    return [JOINT.join(dict.fromkeys(cell for cell in cells if cell not in choice_cells)), *choice_cells]

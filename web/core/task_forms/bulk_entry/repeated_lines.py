@@ -1,4 +1,4 @@
-"""Finds the pasted lines that stand in a list already, so that pasting twice doubles nothing."""
+"""Finds the pasted lines that are already in a list, so that pasting twice creates no duplicates."""
 
 from __future__ import annotations
 
@@ -15,30 +15,32 @@ TEXTS = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
 
 
 def repeated_among(parent: Field, lines: Sequence[Raw], typed: Raw) -> set[int]:
-    """Return the places of the lines, each given as the inputs of a row, of which a row says all that they say.
+    """Return the indexes of the lines, each given as row inputs, whose values are all in an existing row.
 
-    A row answers for one line only, and equal lines of one paste stay: two people may say the same. A line without the
-    texts that a row needs repeats nothing, as a column of speakers.
+    Each row matches at most one line, and identical lines within one paste are kept because two people may say the same
+    thing. A line without the required texts, such as one from a column of speakers, is never a repeat.
     """
-    texts = [one for one in parent.children if one.has_value and one.type in TEXTS]
-    naming = [one.name for one in texts if one.required] or [one.name for one in texts]
-    standing: dict[tuple[str, ...], list[Raw]] = defaultdict(list)
+    text_fields = [child for child in parent.children if child.has_value and child.type in TEXTS]
+    key_names = [child.name for child in text_fields if child.required] or [child.name for child in text_fields]
+    rows_by_key: dict[tuple[str, ...], list[Raw]] = defaultdict(list)
     for row in typed.get(f"{parent.name}:row", ()):
-        names = (zip(one.names(), one.in_row(parent, row).names(), strict=True) for one in parent.children)
-        held = {name: typed.get(in_row, ()) for pairs in names for name, in_row in pairs}
-        standing[_said(held, naming)].append(held)
-    found = set()
-    for place, line in enumerate(lines):
-        alike = standing[words] if any(words := _said(line, naming)) else []
-        same = (at for at, held in enumerate(alike) if _said(held, [*line]) == _said(line, [*line]))
-        if (at := next(same, None)) is not None:
-            found.add(place)
-            del alike[at]
-    return found
+        names = (zip(child.names(), child.in_row(parent, row).names(), strict=True) for child in parent.children)
+        row_inputs = {name: typed.get(in_row, ()) for pairs in names for name, in_row in pairs}
+        rows_by_key[_said(row_inputs, key_names)].append(row_inputs)
+    repeated_indexes = set()
+    for line_index, line in enumerate(lines):
+        candidates = rows_by_key[key] if any(key := _said(line, key_names)) else []
+        matching_indexes = (
+            index for index, row_inputs in enumerate(candidates) if _said(row_inputs, [*line]) == _said(line, [*line])
+        )
+        if (index := next(matching_indexes, None)) is not None:
+            repeated_indexes.add(line_index)
+            del candidates[index]
+    return repeated_indexes
 
 
 def told_repeated(count: int) -> str:
-    """Say how many lines were not added again."""
+    """Return a message with the number of lines that were not added again."""
     return str(
         ngettext(
             "%(num)d pasted line appears in the list already, and was not added again.",

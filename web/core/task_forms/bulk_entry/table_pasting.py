@@ -24,136 +24,153 @@ from workflows.organization.structure.office_kinds import kind_of
 from workflows.organization.structure.offices import SECTORS
 
 _SURE: Final = frozenset({UnitKind.LOCAL, UnitKind.DISTRICT, UnitKind.BUSINESS})
-"""An agency may be central, regional or an enterprise, and a club may be one of traders."""
+"""Other kinds are ambiguous. An agency may be central, regional or an enterprise, and a club may be a trade body."""
 
 AT: Final = "pasted-at"
-"""Part of the name under which a list is told in which of its inputs somebody pasted."""
-_TITLE_LINES: Final = 5  # so many may stand above the headings
+"""The input name suffix that identifies the cell into which the user pasted."""
+_TITLE_LINES: Final = 5  # The lines allowed above the headings.
 
 
-def takes_cells(entry: Field) -> bool:
-    """Tell whether a list is a table of any number of rows, or asks one choice, maybe with its reason, of its own."""
-    asked = _asked(entry)
-    if asked and asked[-1].key == asked[0].reason_key:
-        asked = asked[:-1]
-    return entry.table and (not entry.fixed_rows or (len(asked) == 1 and asked[0].type in CHOICES))
+def takes_cells(list_field: Field) -> bool:
+    """Return whether a list is a table that is extensible, or has one choice and at most its reason per fixed row."""
+    input_fields = _asked(list_field)
+    if input_fields and input_fields[-1].key == input_fields[0].reason_key:
+        input_fields = input_fields[:-1]
+    return list_field.table and (
+        not list_field.fixed_rows or (len(input_fields) == 1 and input_fields[0].type in CHOICES)
+    )
 
 
-def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written, beside: Sequence[Node]) -> Put:
-    """Write pasted lines into what is typed, from the cell on in which they were pasted; `beside` are other lists."""
-    at = "".join(now.pop(f"{node.field.name}:{AT}", ())[:1])
+def put_cells(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Written, other_lists: Sequence[Node]) -> Put:
+    """Write pasted lines into the inputs, starting at the cell into which the user pasted."""
+    target_input = "".join(now.pop(f"{node.field.name}:{AT}", ())[:1])
     cells = (
-        (down, across)
-        for down, row in enumerate(node.children)
-        for across, child in enumerate(child for child in row.children if child.field.has_value)
-        if at in child.field.names()
+        (row_index, column_index)
+        for row_index, row in enumerate(node.children)
+        for column_index, child in enumerate(child for child in row.children if child.field.has_value)
+        if target_input in child.field.names()
     )
     row, column = next(cells, (0, 0))
     totals, lines = [line.text for line in lines if line.is_total], [line for line in lines if not line.is_total]
     if node.field.fixed_rows:
-        put = choose(node, lines, now, written, first=row)
+        report = choose(node, lines, now, convert_cell, first=row)
     else:
-        above = _above_headings(lines, node.field, written)
-        rows, further = _whole_rows(lines[above:], node.field, written)
-        put = add_rows(node, rows, now, written, start=(row, column), known=known_beside(_asked(node.field), beside))
-        put.tell_joined(further)
-        put.leave_out_titles(lines[:above])
-    put.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
-    return put
+        title_count = _above_headings(lines, node.field, convert_cell)
+        rows, continuation_lines = _whole_rows(lines[title_count:], node.field, convert_cell)
+        report = add_rows(
+            node, rows, now, convert_cell, start=(row, column), known=known_beside(_asked(node.field), other_lists)
+        )
+        report.tell_joined(continuation_lines)
+        report.leave_out_titles(lines[:title_count])
+    report.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
+    return report
 
 
-def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> int:
-    """Return how many lines stand above the headings, as a title does: narrower than they are, and with no choice."""
-    choices = [entry for entry in _asked(parent) if entry.type in CHOICES]
+def _above_headings(lines: Sequence[Line], parent: Field, convert_cell: Written) -> int:
+    """Return the number of title lines above the headings. Titles have fewer cells and contain no choice."""
+    choices = [form_field for form_field in _asked(parent) if form_field.type in CHOICES]
     widest = 0
     for index, line in enumerate(lines[: _TITLE_LINES + 1]):
         cells = [cell for cell in line.cells if cell]
-        called = sum(is_heading(cell, parent.children) for cell in cells)
-        if called > 1 and len(cells) > widest and _is_heading(line, parent.children, written):
+        heading_count = sum(is_heading(cell, parent.children) for cell in cells)
+        if heading_count > 1 and len(cells) > widest and _is_heading(line, parent.children, convert_cell):
             return index
-        if any(written(entry, cell) for entry in choices for cell in cells):
+        if any(convert_cell(form_field, cell) for form_field in choices for cell in cells):
             break
         widest = max(widest, len(cells))
     return 0
 
 
-def _whole_rows(lines: Sequence[Line], parent: Field, written: Written) -> tuple[list[Line], list[Line]]:
-    """Return the rows of a table, with its headings once, and the lines that were further paragraphs of a cell."""
-    asked = _asked(parent)
-    takes_paragraphs = any(entry.type is FieldType.TEXTAREA for entry in asked)
+def _whole_rows(lines: Sequence[Line], parent: Field, convert_cell: Written) -> tuple[list[Line], list[Line]]:
+    """Return the table's rows without repeated headings, and the lines that were further paragraphs of a cell."""
+    input_fields = _asked(parent)
+    takes_paragraphs = any(form_field.type is FieldType.TEXTAREA for form_field in input_fields)
 
-    def stands_alone(line: Line) -> bool:
-        chooses = asked[0].type in CHOICES and written(asked[0], line.cells[0])
-        return bool(chooses) or (len(line.cells) > 1 and _is_heading(line, parent.children, written))
+    def starts_new_row(line: Line) -> bool:
+        starts_with_choice = input_fields[0].type in CHOICES and convert_cell(input_fields[0], line.cells[0])
+        return bool(starts_with_choice) or (len(line.cells) > 1 and _is_heading(line, parent.children, convert_cell))
 
-    is_headed = bool(lines) and _is_heading(lines[0], parent.children, written)
-    rows, further = rejoined(lines, stands_alone, is_headed=is_headed) if takes_paragraphs else (list(lines), [])
+    is_headed = bool(lines) and _is_heading(lines[0], parent.children, convert_cell)
+    rows, continuation_lines = (
+        rejoined(lines, starts_new_row, is_headed=is_headed) if takes_paragraphs else (list(lines), [])
+    )
     rows = [line for line in rows if line.text]
     if rows and is_headed:
         rows[1:] = [line for line in rows[1:] if line.cells != rows[0].cells]
-    return rows, further
+    return rows, continuation_lines
 
 
 def add_rows(
-    node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int], known: Sequence[Known]
+    node: Node,
+    lines: Sequence[Line],
+    now: Typed,
+    convert_cell: Written,
+    *,
+    start: tuple[int, int],
+    known: Sequence[Known],
 ) -> Put:
-    """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
-    parent, put = node.field, Put()
+    """Put each line into the next row whose cells are empty, or into a new row. Input is never overwritten."""
+    parent, report = node.field, Put()
     headings: Sequence[str] = ()
-    unfit: dict[int, list[tuple[int, str]]] = {}  # by column: row and text
-    if lines and _is_heading(lines[0], parent.children, written):
+    rejected_cells: dict[int, list[tuple[int, str]]] = {}  # Row numbers and texts, by column index.
+    if lines and _is_heading(lines[0], parent.children, convert_cell):
         headings, lines = lines[0].cells, lines[1:]
-        columns = _by_headings(headings, _asked(parent), put)
+        columns = _by_headings(headings, _asked(parent), report)
     else:
-        columns = _in_order(lines, _asked(parent), written, first=start[1])
-    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))  # another paste's too
-    free = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
+        columns = _in_order(lines, _asked(parent), convert_cell, first=start[1])
+    # Includes rows from another paste.
+    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))
+    empty_rows = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
-    names, filled = Names(parent, rows, now), list[str]()
-    again = _repeated(parent, lines, columns, now, written, free=free)
-    for at, line in enumerate(lines):
+    names, filled_rows = Names(parent, rows, now), list[str]()
+    repeated_indexes = _repeated(parent, lines, columns, now, convert_cell, free=empty_rows)
+    for line_index, line in enumerate(lines):
         joined = _joined(line.written, columns)
-        if (same := names.row_of(joined, columns)) is not None or at in again:
-            put.repeated += 1
-            put.remarks += filter(None, [same])
+        if (duplicate_message := names.row_of(joined, columns)) is not None or line_index in repeated_indexes:
+            report.repeated += 1
+            report.remarks += filter(None, [duplicate_message])
             continue
         if not any(cell for cell, column in zip(joined, columns, strict=False) if column):
-            told = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
-            put.remarks += [] if counts(line.text) else [told]
+            message = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
+            report.remarks += [] if counts(line.text) else [message]
             continue
-        if not free and len(rows) >= MAX_ROWS:
-            put.left.append(line)
+        if not empty_rows and len(rows) >= MAX_ROWS:
+            report.left.append(line)
             continue
-        rows += [] if free else [f"n{(number := number + 1)}"]
-        row = free.pop(0) if free else rows[-1]
-        put.count += 1
-        filled.append(row)
-        put.remarks += names.add(joined, columns, rows.index(row) + 1)
-        for place, cell in enumerate(joined):
-            column = columns[place] if place < len(columns) else None
-            entry = written(column.in_row(parent, row), cell) if column and cell else {}
-            now.update(entry)
-            if cell and not entry and not (place == 0 and column is None and counts(cell)):
-                unfit.setdefault(place, []).append((rows.index(row) + 1, cell))
-    taken_over = [told for one in known if (told := _take_over(one, parent, filled, now, written))]
-    taken_over += sectors_by_name(parent, filled, now, written)
-    _tell_lacking(parent, columns if headings else _asked(parent), filled, now, put)
-    put.remarks += taken_over
-    for place, cells in sorted(unfit.items()):
-        if (column := columns[place] if place < len(columns) else None) is None:
-            put.remarks.append(_without_field(cells, "".join(headings[place : place + 1]) or str(place + 1)))
+        rows += [] if empty_rows else [f"n{(number := number + 1)}"]
+        row = empty_rows.pop(0) if empty_rows else rows[-1]
+        report.count += 1
+        filled_rows.append(row)
+        report.remarks += names.add(joined, columns, rows.index(row) + 1)
+        for column_index, cell in enumerate(joined):
+            column = columns[column_index] if column_index < len(columns) else None
+            field_inputs = convert_cell(column.in_row(parent, row), cell) if column and cell else {}
+            now.update(field_inputs)
+            if cell and not field_inputs and not (column_index == 0 and column is None and counts(cell)):
+                rejected_cells.setdefault(column_index, []).append((rows.index(row) + 1, cell))
+    autofill_messages = [
+        message for source in known if (message := _take_over(source, parent, filled_rows, now, convert_cell))
+    ]
+    autofill_messages += sectors_by_name(parent, filled_rows, now, convert_cell)
+    _tell_lacking(parent, columns if headings else _asked(parent), filled_rows, now, report)
+    report.remarks += autofill_messages
+    for column_index, cells in sorted(rejected_cells.items()):
+        if (column := columns[column_index] if column_index < len(columns) else None) is None:
+            report.remarks.append(
+                _without_field(cells, "".join(headings[column_index : column_index + 1]) or str(column_index + 1))
+            )
         else:
-            _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, put)
+            _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, report)
     now[f"{parent.name}:row"] = rows
-    return put
+    return report
 
 
-def _by_headings(headings: Sequence[str], asked: Sequence[Field], put: Put) -> list[Field | None]:
-    """Return the field of each column, and tell of those that are only guessed."""
-    columns = columns_of(headings, asked)
+def _by_headings(headings: Sequence[str], input_fields: Sequence[Field], report: Put) -> list[Field | None]:
+    """Return the field of each column, and report the columns that were only guessed."""
+    columns = columns_of(headings, input_fields)
     for heading, column in zip(headings, columns, strict=True):
-        if column is not None and heading and not is_recognised(heading, asked):
-            put.tell_guessed(heading, column)
+        if column is not None and heading and not is_recognised(heading, input_fields):
+            report.tell_guessed(heading, column)
     return columns
 
 
@@ -161,126 +178,165 @@ def _repeated(
     parent: Field,
     lines: Sequence[Line],
     columns: Sequence[Field | None],
-    now: Typed,
-    written: Written,
+    inputs: Typed,
+    convert_cell: Written,
     *,
     free: Sequence[str],
 ) -> set[int]:
-    """Return the places of the lines that stand in a row already; a column beside others must keep its order."""
-    if not all(_is_free(parent, row, _asked(parent), now) for row in free[: len(lines)]):
+    """Return the indexes of lines that are already in a row.
+
+    No line is skipped in a column that is pasted beside existing cells, because it must stay aligned with them.
+    """
+    if not all(_is_free(parent, row, _asked(parent), inputs) for row in free[: len(lines)]):
         return set()
-    said = []
+    inputs_per_line = []
     for line in lines:
-        inputs: Typed = {column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXTS}
+        line_inputs: Typed = {
+            column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXTS
+        }
         for column, cell in zip(columns, _joined(line.written, columns), strict=False):
-            inputs.update(written(column, cell) if column and cell else {})
-        said.append(inputs)
-    again = repeated_among(parent, said, now)
-    return again if len(again) == len(lines) or any(len(inputs) > 1 for inputs in said) else set()
+            line_inputs.update(convert_cell(column, cell) if column and cell else {})
+        inputs_per_line.append(line_inputs)
+    repeated_indexes = repeated_among(parent, inputs_per_line, inputs)
+    return (
+        repeated_indexes
+        if len(repeated_indexes) == len(lines) or any(len(line_inputs) > 1 for line_inputs in inputs_per_line)
+        else set()
+    )
 
 
-def _take_over(known: Known, parent: Field, rows: Sequence[str], now: Typed, written: Written) -> str:
-    """Fill in what pasted rows lack and another list knows of whom they name; returns what is to be said of it."""
+def _take_over(source: Known, parent: Field, rows: Sequence[str], inputs: Typed, convert_cell: Written) -> str:
+    """Fill empty cells with the values that another list has for the same names. Return a message, if any."""
     count = 0
     for row in rows:
-        words = known.of("".join(now.get(known.by.in_row(parent, row).name, ())))
-        if words and _is_free(parent, row, [known.field], now):
-            entry = written(known.field.in_row(parent, row), words)
-            now.update(entry)
-            count += bool(entry)
-    facts = {"label": known.field.label, "count": count, "list": known.told_in}
-    return str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **facts)) if count else ""
+        known_value = source.of("".join(inputs.get(source.by.in_row(parent, row).name, ())))
+        if known_value and _is_free(parent, row, [source.field], inputs):
+            field_inputs = convert_cell(source.field.in_row(parent, row), known_value)
+            inputs.update(field_inputs)
+            count += bool(field_inputs)
+    placeholders = {"label": source.field.label, "count": count, "list": source.told_in}
+    return str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **placeholders)) if count else ""
 
 
 def _joined(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
-    """Return the cells of a line with those that are for one field, as a name and its office, together in the first."""
+    """Merge the cells that belong to one field, such as a name and an office, into the first of them."""
     joined = list(cells)
-    for place, column in enumerate(columns[: len(cells)]):
-        if column is not None and (first := columns.index(column)) < place:
-            between = "\n" if column.type is FieldType.TEXTAREA else JOINT
-            joined[first], joined[place] = between.join(dict.fromkeys(filter(None, [joined[first], cells[place]]))), ""
+    for column_index, column in enumerate(columns[: len(cells)]):
+        if column is not None and (first := columns.index(column)) < column_index:
+            separator = "\n" if column.type is FieldType.TEXTAREA else JOINT
+            joined[first], joined[column_index] = (
+                separator.join(dict.fromkeys(filter(None, [joined[first], cells[column_index]]))),
+                "",
+            )
     return joined
 
 
-def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *, first: int) -> list[Field | None]:
-    """Return the field of each column from the one in which it was pasted, or from as far left as they need."""
+def _in_order(
+    lines: Sequence[Line], input_fields: Sequence[Field], convert_cell: Written, *, first: int
+) -> list[Field | None]:
+    """Return the field of each column, starting at the paste position or as far left as needed to fit."""
     width = max((len(line.cells) for line in lines), default=0)
-    takes_numbers = asked[first].type is FieldType.NUMBER and width <= len(asked)
-    counted = width > 1 and not takes_numbers and all(counts(line.cells[0]) for line in lines)
-    width -= counted
-    first = max(0, min(first, len(asked) - width))
-    if first + width < len(asked) and asked[first].type in CHOICES:
+    takes_numbers = input_fields[first].type is FieldType.NUMBER and width <= len(input_fields)
+    is_numbered = width > 1 and not takes_numbers and all(counts(line.cells[0]) for line in lines)
+    width -= is_numbered
+    first = max(0, min(first, len(input_fields) - width))
+    if first + width < len(input_fields) and input_fields[first].type in CHOICES:
         # A table of the office may have no column for the choice with which ours begins.
-        first += not any(written(asked[first], cell) for line in lines for cell in line.cells[counted : counted + 1])
-    return [*([None] if counted else []), *asked[first:]]
+        first += not any(
+            convert_cell(input_fields[first], cell)
+            for line in lines
+            for cell in line.cells[is_numbered : is_numbered + 1]
+        )
+    return [*([None] if is_numbered else []), *input_fields[first:]]
 
 
-def _is_heading(line: Line, fields: Sequence[Field], written: Written) -> bool:
-    """Tell whether half of a line's cells are what columns are called, and none is a choice that heads none."""
+def _is_heading(line: Line, fields: Sequence[Field], convert_cell: Written) -> bool:
+    """Return whether at least half of a line's cells are headings. If any is also a choice, all must be headings."""
     cells = [cell for cell in line.cells if cell]
-    called = [cell for cell in cells if is_heading(cell, fields)]
-    chosen = [cell for cell in cells for entry in fields if entry.type in CHOICES and written(entry, cell)]
-    return 2 * len(called) >= len(cells) and set(chosen) <= set(called) and (not chosen or len(called) == len(cells))
+    headings = [cell for cell in cells if is_heading(cell, fields)]
+    choice_cells = [
+        cell for cell in cells for form_field in fields if form_field.type in CHOICES and convert_cell(form_field, cell)
+    ]
+    return (
+        2 * len(headings) >= len(cells)
+        and set(choice_cells) <= set(headings)
+        and (not choice_cells or len(headings) == len(cells))
+    )
 
 
-def _is_free(parent: Field, row: str, columns: Sequence[Field | None], now: Typed) -> bool:
+def _is_free(parent: Field, row: str, columns: Sequence[Field | None], inputs: Typed) -> bool:
     names = (name for column in columns if column for name in column.in_row(parent, row).names())
-    return not any("".join(now.get(name, ())).strip() for name in names)
+    return not any("".join(inputs.get(name, ())).strip() for name in names)
 
 
 def _asked(parent: Field) -> list[Field]:
     return [child for child in parent.children if child.has_value]
 
 
-def _tell_lacking(parent: Field, columns: Sequence[Field | None], rows: Sequence[str], now: Typed, put: Put) -> None:
-    """Ask for what is needed and has no column."""
-    for entry in (entry for entry in _asked(parent) if entry.required and entry not in columns):
-        if empty := [entry.in_row(parent, row).names()[0] for row in rows if _is_free(parent, row, [entry], now)]:
-            put.ask(_("The pasted table has no column for “%(label)s”: please fill it in.", label=entry.label), empty)
+def _tell_lacking(
+    parent: Field, columns: Sequence[Field | None], rows: Sequence[str], inputs: Typed, report: Put
+) -> None:
+    """Ask the user to fill in the required fields for which the paste had no column."""
+    for form_field in (
+        form_field for form_field in _asked(parent) if form_field.required and form_field not in columns
+    ):
+        if empty_inputs := [
+            form_field.in_row(parent, row).names()[0] for row in rows if _is_free(parent, row, [form_field], inputs)
+        ]:
+            report.ask(
+                _("The pasted table has no column for “%(label)s”: please fill it in.", label=form_field.label),
+                empty_inputs,
+            )
 
 
 def _without_field(cells: Sequence[tuple[int, str]], heading: str) -> str:
-    """Say once of a pasted column that its cells went nowhere."""
-    (number, cell), *more = cells
-    if not more:
+    """Return one message for all cells of a pasted column that has no field."""
+    (number, cell), *other_cells = cells
+    if not other_cells:
         return str(_("Row %(number)s: there is no column for “%(text)s”.", number=number, text=cell))
-    facts = {"heading": heading, "count": len(cells), "text": short(cell)}
+    placeholders = {"heading": heading, "count": len(cells), "text": short(cell)}
     return str(
-        _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **facts)
+        _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **placeholders)
     )
 
 
-def _tell_unfit(cells: Sequence[tuple[int, str]], inputs: Sequence[Field], now: Typed, put: Put) -> None:
-    """Say once of a pasted column which of its cells have left their inputs empty, and what would fit."""
-    names = [entry.names()[0] for entry in inputs]
-    empty = {name: cell for name, cell in zip(names, cells, strict=True) if not any(now.get(name, ()))}
-    if empty:
-        put.ask(_not_taken([*empty.values()], inputs[0]), empty)
+def _tell_unfit(cells: Sequence[tuple[int, str]], row_fields: Sequence[Field], inputs: Typed, report: Put) -> None:
+    """Add one remark for the invalid cells of a column whose inputs stayed empty, with the accepted values."""
+    names = [form_field.names()[0] for form_field in row_fields]
+    cells_by_empty_input = {
+        name: cell for name, cell in zip(names, cells, strict=True) if not any(inputs.get(name, ()))
+    }
+    if cells_by_empty_input:
+        report.ask(_not_taken([*cells_by_empty_input.values()], row_fields[0]), cells_by_empty_input)
 
 
 def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
     numbers, label = ", ".join(str(row) for row, _text in cells), column.label
     texts = "”, “".join(dict.fromkeys(text for _row, text in cells))
     if len(cells) > 1:
-        told = _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=label)
+        message = _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=label)
     else:
-        told = _("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=numbers, text=texts, label=label)
-    return f"{told} {accepted_words(column, texts)}".strip()
+        message = _("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=numbers, text=texts, label=label)
+    return f"{message} {accepted_words(column, texts)}".strip()
 
 
-def sectors_by_name(parent: Field, rows: Sequence[str], now: Typed, written: Written) -> list[str]:
-    """Fill in the sector of those rows that have none and whose office tells it; returns what is to be said of it."""
-    asked = [child for child in parent.children if child.has_value]
-    sector, naming = field_headed("ภาคส่วน", asked), field_headed("หน่วยงาน", asked)
-    if sector is None or naming is None:
+def sectors_by_name(parent: Field, rows: Sequence[str], now: Typed, convert_cell: Written) -> list[str]:
+    """Fill in missing sectors that can be inferred from the office name, and return the messages for the user."""
+    input_fields = [child for child in parent.children if child.has_value]
+    sector_field, office_field = field_headed("ภาคส่วน", input_fields), field_headed("หน่วยงาน", input_fields)
+    if sector_field is None or office_field is None:
         return []
     count = 0
     for row in rows:
-        entry, name = sector.in_row(parent, row), "".join(now.get(naming.in_row(parent, row).name, ()))
+        row_field, name = sector_field.in_row(parent, row), "".join(now.get(office_field.in_row(parent, row).name, ()))
         kinds = (kind_of(written_out(part)) for part in name.split(JOINT))
-        told = {SECTORS[kind] for kind in kinds if kind is not None and kind in _SURE}
-        if len(told) == 1 and not any(now.get(entry.name, ())) and (inputs := written(entry, told.pop())):
-            now.update(inputs)
+        sectors = {SECTORS[kind] for kind in kinds if kind is not None and kind in _SURE}
+        if (
+            len(sectors) == 1
+            and not any(now.get(row_field.name, ()))
+            and (sector_inputs := convert_cell(row_field, sectors.pop()))
+        ):
+            now.update(sector_inputs)
             count += 1
-    facts = {"label": sector.label, "count": count, "list": naming.label}
-    return [str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **facts))] if count else []
+    placeholders = {"label": sector_field.label, "count": count, "list": office_field.label}
+    return [str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **placeholders))] if count else []

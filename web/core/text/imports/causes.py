@@ -1,4 +1,4 @@
-"""Words the findings of a file: one notice for each cause, which lists the rows that it affects."""
+"""Describes the findings of a file with one notice for each cause, which lists the affected rows."""
 
 from __future__ import annotations
 
@@ -38,10 +38,10 @@ _OF_FILE: Final = (
 def notices(findings: Iterable[Finding]) -> list[str]:
     """Return one notice for each cause. Questions are shown elsewhere."""
     distinct = dict.fromkeys(finding for finding in findings if finding.code is not Code.QUESTION)
-    by_words: dict[str, list[Finding]] = {}  # Even two findings share a notice if their words are the same.
+    by_message: dict[str, list[Finding]] = {}  # Findings with the same message always share a notice.
     for cause in by_cause(distinct):
-        by_words.setdefault(cause_words(cause), []).extend(cause)
-    return [notice_words(cause) for cause in by_words.values()]
+        by_message.setdefault(cause_words(cause), []).extend(cause)
+    return [notice_words(cause) for cause in by_message.values()]
 
 
 def file_notices(findings: Iterable[Finding]) -> list[str]:
@@ -50,23 +50,23 @@ def file_notices(findings: Iterable[Finding]) -> list[str]:
 
 
 def notice_words(cause: Sequence[Finding]) -> str:
-    """Return the words of a cause after its first place."""
+    """Return the description of a cause, prefixed with its first location."""
     place = place_words(cause[0].at) if cause[0].at else cause[0].sheet
     return f"{place}: {cause_words(cause)}" if place else cause_words(cause)
 
 
 def cause_words(cause: Sequence[Finding]) -> str:
-    """Return the first finding of a cause in words, followed by the other places and the texts that stand there."""
+    """Describe the first finding of a cause, followed by the other locations and their texts."""
     first, *others = cause
-    words = finding_words(first)
+    message = finding_words(first)
     if not others:
-        return words
-    sentences = [words if words.endswith(".") else f"{words} ·", more_places_words(len(others), _places(others))]
-    if first.text and first.text in words:
+        return message
+    sentences = [message if message.endswith(".") else f"{message} ·", more_places_words(len(others), _places(others))]
+    if first.text and first.text in message:
         quotes = [text for text in dict.fromkeys(other.text for other in others) if text not in ("", "…", first.text)]
         if quotes:
-            shown = [f"“{shortened(text, _MAX_QUOTE_LENGTH)}”" for text in quotes[:_MAX_QUOTES]]
-            sentences.append(_("They include %(texts)s.", texts=", ".join(shown)))
+            quoted = [f"“{shortened(text, _MAX_QUOTE_LENGTH)}”" for text in quotes[:_MAX_QUOTES]]
+            sentences.append(_("They include %(texts)s.", texts=", ".join(quoted)))
     return " ".join(sentences)
 
 
@@ -76,7 +76,7 @@ def cause_as_json(rows: Sequence[Mapping[str, object]], words: str) -> Mapping[s
 
 
 def more_places_words(count: int, places: str) -> str:
-    """Return that a finding also applies to further places."""
+    """Return the sentence which says that a finding also applies to further locations."""
     return str(_("The same applies to %(count)s more: %(places)s.", count=f"{count:,}", places=places))
 
 
@@ -89,22 +89,23 @@ def _places(findings: Sequence[Finding]) -> str:
         else:
             rows.setdefault(finding.sheet, set())
     parts: list[str] = []
-    room = _MAX_RANGES
+    remaining = _MAX_RANGES
     for sheet, numbers in rows.items():
-        if room <= 0:
+        if remaining <= 0:
             return f"{'; '.join(parts)} …"
         ranges = _ranges(sorted(numbers))
-        listed = ", ".join(ranges[:room])
-        room -= max(1, len(ranges))
+        listed = ", ".join(ranges[:remaining])
+        remaining -= max(1, len(ranges))
         if not ranges:
             parts.append(f"“{sheet}”")
         elif sheet is None:
             parts.append(_("rows %(rows)s", rows=listed))
         else:
             parts.append(_("sheet “%(sheet)s”, rows %(rows)s", sheet=sheet, rows=listed))
-    return "; ".join(parts) + (" …" if room < 0 else "")
+    return "; ".join(parts) + (" …" if remaining < 0 else "")
 
 
 def _ranges(numbers: Sequence[int]) -> list[str]:
+    """Format sorted numbers as ranges of consecutive numbers."""
     runs = ([number for _index, number in run] for _gap, run in groupby(enumerate(numbers), lambda at: at[1] - at[0]))
     return [f"{run[0]}–{run[-1]}" if run[1:] else str(run[0]) for run in runs]

@@ -28,7 +28,7 @@ COUNT_LABELS: Final = {
     "unchanged": _l("unchanged"),
     "rejected": _l("unreadable, not imported"),
 }
-"""In the order in which the preview lists the values."""
+"""The labels of the counts, in the order in which the preview lists them."""
 
 
 def example_sentence(example: Example) -> str:
@@ -38,18 +38,18 @@ def example_sentence(example: Example) -> str:
         period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
     elif re.fullmatch(r"\d{4}-\d\d", example.period):
         period = month_name(dt.date.fromisoformat(f"{example.period}-01"))
-    facts = {
+    placeholders = {
         "area": area_words(example.area) if example.area else example.place or _("Area not stated"),
         "period": period,
         "measure": example.measure or _("the unnamed measure"),
         "value": f"{example.unit} {number}" if example.unit == "ร้อยละ" else f"{number} {example.unit}".rstrip(),
     }
-    return str(_("%(area)s, %(period)s: %(measure)s was %(value)s", **facts))
+    return str(_("%(area)s, %(period)s: %(measure)s was %(value)s", **placeholders))
 
 
 def import_notices(table: DataTable, changes: Changes | None = None) -> list[str]:
     """Return one notice for each cause."""
-    found = notices(table.findings)
+    messages = notices(table.findings)
     if zeros := changes and changes.zeros_before_area:
-        found.append(_("Zeros read as no data, because the area did not exist yet: %(count)s.", count=f"{zeros:,}"))
-    return found
+        messages.append(_("Zeros read as no data, because the area did not exist yet: %(count)s.", count=f"{zeros:,}"))
+    return messages

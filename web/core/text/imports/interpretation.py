@@ -25,11 +25,11 @@ from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import OF_YEAR
 
 _STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT)
-"""What a cell can state. A reader infers everything else."""
+"""The aspects that a cell can state. The file reader infers all others."""
 
 
 def choice_label(choice: Choice) -> str:
-    """Return what a choice decides, such as `Column C`."""
+    """Return the label of a choice, such as `Column C`."""
     label, subject = str(ASPECTS[choice.aspect]), choice.subject
     if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
         return f"{label} {subject}".strip()
@@ -44,7 +44,7 @@ def choice_label(choice: Choice) -> str:
 
 def origin_label(choice: Choice, questions: Iterable[Question] = ()) -> str:
     """Return why a choice has its value."""
-    if any(one.choice.key == choice.key for one in questions):
+    if any(question.choice.key == choice.key for question in questions):
         return str(_("proposed, awaiting your answer"))
     if choice.origin is Origin.FILE and choice.aspect not in _STATED:
         return str(_("inferred from the file"))
@@ -67,18 +67,18 @@ def value_label(aspect: Aspect, value: str, kind: str) -> str:
 def question_text(question: Question, kind: str) -> str:
     """Return a question, without its options."""
     choice = question.choice
-    facts = {
+    placeholders = {
         "cell": choice.source.address if choice.source else "",
         "subject": choice.subject,
         "label": choice_label(choice),
         "value": value_label(choice.aspect, choice.value, kind),
         **question.facts,
     }
-    if facts.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
-        return str(NUMBERING_QUESTIONS[question.reason]) % facts
+    if placeholders.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
+        return str(NUMBERING_QUESTIONS[question.reason]) % placeholders
     if question.reason in QUESTIONS:
-        return str(QUESTIONS[question.reason]) % facts
-    return str(_("Is “%(value)s” right for “%(label)s”?", **facts))
+        return str(QUESTIONS[question.reason]) % placeholders
+    return str(_("Is “%(value)s” right for “%(label)s”?", **placeholders))
 
 
 def _column_label(field: str, kind: str) -> str:

@@ -1,4 +1,4 @@
-"""The warnings and refusals of the reader of the Comptroller General's report."""
+"""The warnings and errors of the reader for the Comptroller General's spending report."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lists from files in words: why a file cannot be read and how to save it anew, and what is odd about its lines."""
+"""Messages for spreadsheet imports: why a file cannot be read, how to fix it, and the findings about its rows."""
 
 from __future__ import annotations
 
@@ -244,25 +244,25 @@ _IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.
 
 
 def refusal_words(error: FileUnreadable, file: str) -> list[str]:
-    """Return why a file cannot be read, what to do, and that nothing has changed, a sentence each."""
-    wrong, remedy = _REASONS[error.reason]
+    """Return sentences that explain why a file cannot be read, what to do, and that nothing has changed."""
+    message, remedy = _REASONS[error.reason]
     if error.reason is Reason.NO_TABLE:
-        wrong, remedy = MISSING_TABLES.get(error.facts.get("kind"), (wrong, remedy))
-    if other := error.facts.get("looks_like"):
-        return [other_kind_words(file, str(error.facts["kind"]), str(other)), _("Nothing has been changed.")]
+        message, remedy = MISSING_TABLES.get(error.facts.get("kind"), (message, remedy))
+    if detected_kind := error.facts.get("looks_like"):
+        return [other_kind_words(file, str(error.facts["kind"]), str(detected_kind)), _("Nothing has been changed.")]
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
     if error.reason in (Reason.NO_DATA, Reason.AMBIGUOUS_UNIT):
         limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
     remedies = [*map(_with_place, error.causes), str(remedy)]
     if problem := error.facts.get("problem"):
         remedies.insert(0, spending_message(problem, error.facts["text"]))
-    return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
+    return [str(message) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
 
 
-def other_kind_words(file: str, asked: str, found: str) -> str:
-    """Return in one sentence that a file is another kind of list than it was sent as."""
-    kinds = {"file": file, "asked": _LISTS[asked], "found": _LISTS[found]}
-    return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **kinds))
+def other_kind_words(file: str, asked: str, detected_kind: str) -> str:
+    """Return the message for a file that holds a different kind of list than expected."""
+    placeholders = {"file": file, "asked": _LISTS[asked], "found": _LISTS[detected_kind]}
+    return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **placeholders))
 
 
 def _with_place(cause: Finding) -> str:
@@ -270,9 +270,9 @@ def _with_place(cause: Finding) -> str:
 
 
 def finding_words(finding: Finding) -> str:
-    """Return what was found in one sentence, without its place."""
+    """Describe a finding in one sentence, without its location."""
     names_area = finding.kind == "area" and finding.code in (Code.ASSUMED, Code.OTHER_CATALOGUE)
-    facts = {
+    placeholders = {
         "other": place_words(finding.other) if finding.other else "",
         "sheet": finding.sheet or "",
         "column": finding.column or "",
@@ -281,29 +281,31 @@ def finding_words(finding: Finding) -> str:
         "text": area_words(finding.text) if names_area else finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
-    words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
+    template = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     if finding.field == "text":
-        words = _OF_OPINION.get(finding.code, words)
+        template = _OF_OPINION.get(finding.code, template)
     elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.JOINED, Code.STRUCK_OUT):
-        words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(finding.kind, words)
+        template = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(
+            finding.kind, template
+        )
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
-        words = _OF_YEAR
+        template = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
-        words = _OF_THE_READ
+        template = _OF_THE_READ
     elif finding.kind:
-        of_kind = {Code.BESIDE_YEAR: _IN_MEASURE, Code.OTHER_AREAS: _ONLY_OWN, Code.OTHER_PROVINCE: _IN_TITLE}
-        words = of_kind.get(finding.code, words)
+        templates_by_code = {Code.BESIDE_YEAR: _IN_MEASURE, Code.OTHER_AREAS: _ONLY_OWN, Code.OTHER_PROVINCE: _IN_TITLE}
+        template = templates_by_code.get(finding.code, template)
     if finding.stated:
-        both = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
-        return f"{str(words) % facts} ({both})"
+        comparison = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
+        return f"{str(template) % placeholders} ({comparison})"
     if finding.computed is None or finding.difference is None:
-        return str(words) % facts
+        return str(template) % placeholders
     stated, computed = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
     if finding.code is Code.SUM_MISMATCH:
-        both = _("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=computed)
+        comparison = _("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=computed)
     else:
-        both = _("stated total %(stated)s baht, sum of the rows %(rows)s baht", stated=stated, rows=computed)
-    return f"{str(words) % facts} ({both})"
+        comparison = _("stated total %(stated)s baht, sum of the rows %(rows)s baht", stated=stated, rows=computed)
+    return f"{str(template) % placeholders} ({comparison})"
 
 
 def area_words(code: str) -> str:
@@ -325,14 +327,14 @@ def period_words(period: str) -> str:
 
 
 def field_words(field: str) -> str:
-    """Return what a column is called."""
-    year = field.partition(".")[2]  # of money.2028
-    called = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
-    return period_words(year) if year.isdecimal() or field.startswith("values.") else str(called)
+    """Return the label of a column."""
+    year = field.partition(".")[2]  # For example, 2028 in money.2028.
+    label = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
+    return period_words(year) if year.isdecimal() or field.startswith("values.") else str(label)
 
 
 def place_words(place: Place) -> str:
-    """Return where a line stands: “บุคลากร”, row 12."""
+    """Describe the location of a row, such as: sheet “บุคลากร”, row 12."""
     if place.sheet is None:
         return str(_("row %(row)s", row=place.row))
     return str(_("sheet “%(sheet)s”, row %(row)s", sheet=place.sheet, row=place.row))

@@ -37,7 +37,7 @@ def dependency_sentences(error: ImportInUse) -> list[str]:
     names: dict[Use, list[str]] = {}
     for use, name in error.dependencies:
         names.setdefault(use, []).append(name if use is Use.SEALED else f"“{name}”")
-    sentences = [str(_USES[use]) % {"names": ", ".join(found)} for use, found in names.items()]
-    if more := error.count - len(error.dependencies):
-        sentences.append(_("Items not listed here: %(count)s.", count=f"{more:,}"))
+    sentences = [str(_USES[use]) % {"names": ", ".join(dependent_names)} for use, dependent_names in names.items()]
+    if unlisted_count := error.count - len(error.dependencies):
+        sentences.append(_("Items not listed here: %(count)s.", count=f"{unlisted_count:,}"))
     return sentences

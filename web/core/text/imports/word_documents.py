@@ -1,4 +1,4 @@
-"""Documents of Word in words: why a file cannot be read, and what is odd about its text or was left out."""
+"""Messages for Word imports: why a document cannot be read, and what was unusual or skipped in it."""
 
 from __future__ import annotations
 
@@ -55,15 +55,17 @@ _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     "open_document": (_l("“%(file)s” is a LibreOffice file, not a Word document."), _SAVE),
     "text": (_l("“%(file)s” is plain text or a web page, not a Word document."), _SAVE),
 }
-"""By the kind of the file, else by the reason."""
+"""The message and remedy, keyed by the kind of file or else by the reason."""
 _IN_COLUMN: Final = _l(
     "Column %(column)s “%(heading)s” contains telephone or ID numbers (cells: %(count)s), and "
     "plans are published: %(text)s"
 )
 _IMAGE_LIMITS: Final = {
-    "megabytes": MAX_BYTES // MEGABYTE, "megapixels": MAX_PIXELS // 1_000_000, "images": MOST_IMAGES,
+    "megabytes": MAX_BYTES // MEGABYTE,
+    "megapixels": MAX_PIXELS // 1_000_000,
+    "images": MOST_IMAGES,
     "total": LARGEST // 1_000_000,
-}  # fmt: skip
+}
 _NOTES: Final[Mapping[Odd, LazyString]] = {
     Odd.CHART: _l("A chart was imported as a table of its data. To keep the chart, paste it into Word as a picture."),
     Odd.COMMENT: _l("A comment in the margin was left out: %(text)s"),
@@ -98,27 +100,27 @@ _NOTES: Final[Mapping[Odd, LazyString]] = {
 
 
 def refusal_words(error: FileUnreadable, file: str) -> list[str]:
-    """Return why a document cannot be read, what to do, and that nothing has changed, a sentence each."""
-    wrong, remedy = _REFUSALS.get(error.facts.get("kind")) or _REFUSALS[error.reason]
+    """Return sentences that explain why a document cannot be read, what to do, and that nothing has changed."""
+    message, remedy = _REFUSALS.get(error.facts.get("kind")) or _REFUSALS[error.reason]
     limits = {"paragraphs": MOST_PARAGRAPHS, "cells": MOST_CELLS, "headings": MOST_HEADINGS}
-    facts = {name: f"{most:,}" for name, most in limits.items()} | {"megabytes": f"{LARGEST // 1_000_000}"}
-    return [str(wrong) % {"file": file, **facts}, str(remedy), _("Nothing has been changed.")]
+    placeholders = {name: f"{limit:,}" for name, limit in limits.items()} | {"megabytes": f"{LARGEST // 1_000_000}"}
+    return [str(message) % {"file": file, **placeholders}, str(remedy), _("Nothing has been changed.")]
 
 
 def note_words(note: Note) -> str:
-    """Return what was found in one sentence, without its place."""
+    """Describe a note in one sentence, without its location."""
     return str(_IN_COLUMN if note.column else _NOTES[note.code]) % (asdict(note) | _IMAGE_LIMITS)
 
 
 def notices_of(text: Text) -> list[str]:
-    """Return all notes, each after the words by which a person finds its place in the document."""
-    printed = " · ".join(one.text for one in text.notes if one.code is Odd.PRINTED)
-    found = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
-    for cause in notes_by_cause(one for one in text.notes if one.code is not Odd.PRINTED):
-        words = cause_words(cause, text)
-        is_placed = cause[0].code not in {Odd.CONTENTS, Odd.PAGE_HEADER}
-        found.append(f"{_place(cause[0], text)}: {words}" if is_placed else words)
-    return found
+    """Return all notes as messages, each prefixed with a quotation that locates it in the document."""
+    printed = " · ".join(note.text for note in text.notes if note.code is Odd.PRINTED)
+    notices = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
+    for cause in notes_by_cause(note for note in text.notes if note.code is not Odd.PRINTED):
+        message = cause_words(cause, text)
+        has_location = cause[0].code not in {Odd.CONTENTS, Odd.PAGE_HEADER}
+        notices.append(f"{_place(cause[0], text)}: {message}" if has_location else message)
+    return notices
 
 
 def notes_by_cause(notes: Iterable[Note]) -> list[list[Note]]:
@@ -127,7 +129,7 @@ def notes_by_cause(notes: Iterable[Note]) -> list[list[Note]]:
 
 
 def cause_words(cause: Sequence[Note], text: Text) -> str:
-    """Return the first note of a cause in words, followed by the first few of its other places."""
+    """Describe the first note of a cause, followed by the first few of its other locations."""
     first, *others = cause
     if not others:
         return note_words(first)
@@ -136,5 +138,5 @@ def cause_words(cause: Sequence[Note], text: Text) -> str:
 
 
 def _place(note: Note, text: Text) -> str:
-    near = text.passages[min(note.block, len(text.passages)) - 1]
-    return f"“{shortened(near.lines[0] if near.lines else near.text, _LONGEST_PLACE)}”"
+    passage = text.passages[min(note.block, len(text.passages)) - 1]
+    return f"“{shortened(passage.lines[0] if passage.lines else passage.text, _LONGEST_PLACE)}”"
