@@ -57,7 +57,8 @@ def send_bytes(
     file: PlanFile | ReturnFile | ApprovalFile | ProofFile, stream: BinaryIO, size: int, *, name: str, shown: bool
 ) -> AnyResponse:
     """Return a response that sends the file, or the requested byte range, under the given name."""
-    media_type, sha256 = file.media_type, file.sha256
+    media_type = file.media_type
+    sha256 = file.sha256
     suffix = KIND_OF_TYPE[media_type].ending if media_type in KIND_OF_TYPE else PurePath(name).suffix
     response = downloads.download(stream, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=shown)
     response.set_etag(sha256)

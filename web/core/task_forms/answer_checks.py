@@ -27,7 +27,8 @@ class Doubter:
 
     def about(self, node: Node, value: object, scope: Mapping[str, object]) -> Doubt | None:
         """Return the first issue that rejects an answer, or else all its warnings combined into one."""
-        form_field, issues = node.field, []
+        form_field = node.field
+        issues = []
         day = day_in(value) if form_field.limits or form_field.tells_day_off else None
         if day is not None:
             limits = {

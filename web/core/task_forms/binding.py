@@ -182,7 +182,8 @@ class TaskForm:
         form_state.asked = frozenset(node_id for node_id in issue_messages if not issues[node_id].refuses)
         form_state.nearest = {node_id: issue.nearest for node_id, issue in issues.items()}
         bound = self._with_errors(form_state, errors | issue_messages)
-        bound.outcome, bound.to_confirm = outcome, confirmation_marks
+        bound.outcome = outcome
+        bound.to_confirm = confirmation_marks
         bound.confirmed = " ".join(sorted(confirmed(typed) & {issue.mark for issue in issues.values()}))
         if not bound.errors:
             bound.values = self._visible_values(form_state)
@@ -192,22 +193,23 @@ class TaskForm:
         bound = BoundForm(self.schema, self._controls(form_state, errors), typed=form_state.shown)
         if not errors:
             return bound
-        bound.errors = tuple(
-            FormError(
-                html_id,
-                message,
-                searched,
-                control.filled is not None or bool(control.widget and control.widget.notice),
-                control.asked,
-                bound.sure_id,
-                has_remarks=bool(
-                    (control.filled and control.filled.left) or (control.widget and control.widget.remarks)
-                ),
-            )
-            for control, told in bound.said()
-            for html_id, message in (control.widget.entries if control.widget else ())
-            or [(control.first_input_id, told)]
-        )
+        summary: list[FormError] = []
+        for control, control_message in bound.said():
+            widget = control.widget
+            widget_messages = widget.entries if widget else ()
+            for html_id, message in widget_messages or [(control.first_input_id, control_message)]:
+                summary.append(
+                    FormError(
+                        html_id=html_id,
+                        message=message,
+                        searched=searched,
+                        filled=control.filled is not None or bool(widget and widget.notice),
+                        asked=control.asked,
+                        sure_id=bound.sure_id,
+                        has_remarks=bool((control.filled and control.filled.left) or (widget and widget.remarks)),
+                    )
+                )
+        bound.errors = tuple(summary)
         return bound
 
     def _doubts(self, form_state: _Reading) -> Iterator[tuple[str, Doubt]]:
@@ -343,7 +345,8 @@ class TaskForm:
 
     def _is_missing(self, node: Node, form_state: _Reading, outcome: Option | None) -> bool:
         """Return whether a field is empty although the form or the chosen outcome requires it."""
-        form_field, value = node.field, form_state.by_node.get(node.id)
+        form_field = node.field
+        value = form_state.by_node.get(node.id)
         outcome_field = self.schema.outcome
         row = form_state.tree.row_of(node)
         answers = form_state.by_node.get(row.id) if row else None
@@ -391,7 +394,8 @@ class TaskForm:
         return tuple(self._control(node, form_state, errors, initial_inputs) for node in form_state.tree.nodes)
 
     def _control(self, node: Node, form_state: _Reading, errors: Mapping[str, str], initial_inputs: Raw) -> Control:
-        form_field, row = node.field, form_state.tree.row_of(node)
+        form_field = node.field
+        row = form_state.tree.row_of(node)
         choices = (
             [sibling.field for sibling in row.children] if row is not None else filter(None, [self.schema.outcome])
         )
@@ -418,7 +422,8 @@ class TaskForm:
             for child in control.children:
                 if child.field.shown:
                     value = node.base.get(child.field.key)
-                    child.text, child.source_text = child.describe(value), child.describe(value, source=True)
+                    child.text = child.describe(value)
+                    child.source_text = child.describe(value, source=True)
         elif form_field.type is FieldType.LIST and not form_field.fixed_rows:
             blank = Node(
                 form_field, tuple(Node(child.in_row(form_field, BLANK)) for child in form_field.children), row=BLANK

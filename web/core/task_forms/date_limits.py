@@ -62,7 +62,8 @@ def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
         setting = properties.get(side)
         for raw_limit in setting if isinstance(setting, list) else [setting]:
             definition = raw_limit if isinstance(raw_limit, Mapping) else {"day": raw_limit}
-            day, days = definition.get("day"), definition.get("days", 0)
+            day = definition.get("day")
+            days = definition.get("days", 0)
             if isinstance(day, str) and day and isinstance(days, int) and abs(days) <= FURTHEST:
                 limits.append(
                     Limit(side, day, days, asks=definition.get("ask") is True, say=str(definition.get("say") or ""))
@@ -140,13 +141,13 @@ def _beyond(limit: Limit, reference_label: str) -> str:
         )
     years, rest = divmod(abs(limit.days), YEAR)
     span = ngettext("%(num)d day", "%(num)d days", abs(limit.days)) if rest else _years(years)
-    said = {
-        (True, True): _("more than %(span)s before %(what)s", span=span, what=reference_label),
-        (True, False): _("earlier than %(span)s after %(what)s", span=span, what=reference_label),
-        (False, True): _("later than %(span)s before %(what)s", span=span, what=reference_label),
-        (False, False): _("more than %(span)s after %(what)s", span=span, what=reference_label),
-    }
-    return str(said[is_earliest, limit.days < 0])
+    if is_earliest:
+        if limit.days < 0:
+            return str(_("more than %(span)s before %(what)s", span=span, what=reference_label))
+        return str(_("earlier than %(span)s after %(what)s", span=span, what=reference_label))
+    if limit.days < 0:
+        return str(_("later than %(span)s before %(what)s", span=span, what=reference_label))
+    return str(_("more than %(span)s after %(what)s", span=span, what=reference_label))
 
 
 def _years(count: int) -> str:

@@ -77,7 +77,8 @@ def said_in(control: Control, *, recorded: bool = False) -> str:
     """Return the answer in one field as text. Numbers are formatted only if `recorded` is true."""
     if recorded and control.field.type is FieldType.NUMBER:
         return with_commas(" ".join(_texts(control)))
-    texts, option_labels = _texts(control), {option.code: option.label for option in control.options}
+    texts = _texts(control)
+    option_labels = {option.code: option.label for option in control.options}
     if texts and control.field.type is FieldType.CHECKBOX:
         return str(_("Yes"))
     date_text = _day(texts) if control.field.type is FieldType.DATETIME else ""
@@ -111,7 +112,8 @@ def _only_shows(control: Control) -> bool:
 
 def differing(mine: Iterable[tuple[str, str]], theirs: Iterable[tuple[str, str]]) -> list[DifferentLine]:
     """Return the fields in which two states differ; the rows of a list count as one text."""
-    my_answers, their_answers = _joined(mine), _joined(theirs)
+    my_answers = _joined(mine)
+    their_answers = _joined(theirs)
     return [
         DifferentLine(label, my_answers.get(label, ""), their_answers.get(label, ""))
         for label in dict.fromkeys([*my_answers, *their_answers])

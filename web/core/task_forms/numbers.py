@@ -53,7 +53,8 @@ def other_unit(typed: str, unit: str) -> str:
     """Return the unit typed after a number if it differs from the field's unit, otherwise ""."""
     match = _BEHIND.fullmatch(plain_figures(typed))
     typed_unit = match[1].lower() if match else ""
-    duration, kind = read_duration(typed), _kind_of_days(unit)
+    duration = read_duration(typed)
+    kind = _kind_of_days(unit)
     if duration and kind:
         return "" if duration.kind in {"", kind} and read_duration(typed, exact=True) else typed_unit or typed.strip()
     return (

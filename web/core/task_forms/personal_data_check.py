@@ -30,7 +30,9 @@ def naming_people(
         return
     text_answers = [(node, answer) for node in tree.walk() if isinstance(answer := answers.get(node.id), str)]
     mask = Veil([*settings["names"], *(answer for node, answer in text_answers if node.field.key in _NAMING)])
-    for node, answer in (one for one in text_answers if one[0].field.key in settings["keys"]):
+    for node, answer in text_answers:
+        if node.field.key not in settings["keys"]:
+            continue
         if settings["office"] and settings["office"] in answer:
             message = _(
                 "Other partners will read “%(office)s” in this text, and so know whose it is. To prevent that, reword"

@@ -238,7 +238,8 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
         raise Wrong(_("%(label)s: this day does not exist in that month.", label=field.label)) from error
 
 
-EARLIEST, LATEST = 2400, 2700
+EARLIEST = 2400
+LATEST = 2700
 _YEAR = re.compile(r"\d\d|[12]\d{3}")
 _MOST_DIGITS = 9  # A longer number could overflow the date constructor.
 

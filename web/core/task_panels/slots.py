@@ -90,7 +90,8 @@ class Slots:
     def fact(self, code: str, url: str = "", *, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept."""
         if all(fact.code != code for fact in (*self.facts, *self.more_facts)):
-            (self.facts if len(self.facts) < MAX_FACTS else self.more_facts).append(Fact(caller().strip(), url, code))
+            target = self.facts if len(self.facts) < MAX_FACTS else self.more_facts
+            target.append(Fact(caller().strip(), url, code))
         return ""
 
     def concern(self, severity: str, code: str, url: str = "", *, caller: Body) -> str:

@@ -16,8 +16,10 @@ def request_type(request: Request) -> str:
     """Return the list or part that a request belongs to."""
     if request.administration:
         return str(_("Administration budget"))
-    where = request.ministry or _("Part %(number)s", number=request.part)
-    return " · ".join([where, *([_("Flagship project")] if request.flagship else [])])
+    parts = [request.ministry or _("Part %(number)s", number=request.part)]
+    if request.flagship:
+        parts.append(_("Flagship project"))
+    return " · ".join(parts)
 
 
 def request_facts(request: Request) -> Iterator[tuple[str, str]]:

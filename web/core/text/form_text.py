@@ -35,11 +35,15 @@ def form_text(text: str) -> Markup:
 def _kind(line: str) -> str:
     if not line.strip():
         return "blank"
-    return "heading" if _HEADING.match(line) else "list" if _BULLET.match(line) else "paragraph"
+    if _HEADING.match(line):
+        return "heading"
+    return "list" if _BULLET.match(line) else "paragraph"
 
 
 def _inline(text: str) -> Markup:
-    html, parts, end = as_typed(text.strip()), list[Markup](), 0
+    html = as_typed(text.strip())
+    parts = list[Markup]()
+    end = 0
     for bold in _BOLD.finditer(html):
         parts += html[end : bold.start()], Markup("<strong>{}</strong>").format(html[bold.start(1) : bold.end(1)])
         end = bold.end()

@@ -308,7 +308,13 @@ def month_name(value: dt.date, style: str = "long") -> str:
 
 def weekday_name(value: dt.date, style: str = "wide") -> str:
     """Return "วันศุกร์", or "ศ." in the `abbreviated` style."""
-    return babel_date(value, "EEEE" if style == "wide" else "ccccc" if language() == "th" else "ccc", locale=language())
+    if style == "wide":
+        pattern = "EEEE"
+    elif language() == "th":
+        pattern = "ccccc"
+    else:
+        pattern = "ccc"
+    return babel_date(value, pattern, locale=language())
 
 
 def install_formatting(app: Flask) -> None:

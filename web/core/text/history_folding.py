@@ -25,4 +25,7 @@ def repeats(lines: Iterable[_Line]) -> Iterator[list[_Line]]:
     """Yield the entries in order, grouping consecutive similar ones and yielding every other entry alone."""
     for shared_text, similar in groupby(lines, key=lambda entry: entry.alike):
         group = list(similar)
-        yield from [group] if shared_text and len(group) >= FEWEST else ([entry] for entry in group)
+        if shared_text and len(group) >= FEWEST:
+            yield group
+        else:
+            yield from ([entry] for entry in group)

@@ -333,7 +333,8 @@ def decision_word(decision: DecisionView) -> str:
 
 def decision_words(decision: DecisionView) -> str:
     """Return the chosen outcome. If it has no translation, English readers get the standard term before it."""
-    chosen, usual = decision_word(decision), decision_word(replace(decision, word=""))
+    chosen = decision_word(decision)
+    usual = decision_word(replace(decision, word=""))
     return chosen if language() == "th" or not has_thai(chosen) else f"{usual} ({chosen})"
 
 
@@ -372,7 +373,8 @@ def end_words(state: str, reason: str | None) -> str:
 
 def outcome_word(details: Mapping[str, object], step: str = "") -> str:
     """Return the outcome label of a history entry, or "" if it only repeats the name of the step."""
-    outcome, stored_labels = details.get("outcome"), details.get("words")
+    outcome = details.get("outcome")
+    stored_labels = details.get("words")
     stored_label = stored_labels.get(outcome) if isinstance(stored_labels, Mapping) else None
     outcome_label = str(stored_label or label(OUTCOMES, outcome)) if outcome else ""
     return "" if outcome_label == step else outcome_label
@@ -380,7 +382,8 @@ def outcome_word(details: Mapping[str, object], step: str = "") -> str:
 
 def cycle_date_words(date: CycleDate) -> str:
     """Describe a date in a cycle's calendar as the name of a step, or as a number of days before or after it."""
-    step, distance = translated(CALENDAR_NAMES.get(date.step, date.step)), date.distance
+    step = translated(CALENDAR_NAMES.get(date.step, date.step))
+    distance = date.distance
     if distance is None or not distance.number:
         return step
     number = abs(distance.number)

@@ -20,7 +20,9 @@ def period_label(period: str | None, kind: str = "", *, short: bool = False) -> 
 
 @lru_cache(maxsize=8192)
 def _label(period: str, locale: str, *, fiscal: bool, short: bool) -> str:
-    year, part, day = year_of(dt.date(int(period[:4]), 1, 1)), period[5:7], period[8:]
+    year = year_of(dt.date(int(period[:4]), 1, 1))
+    part = period[5:7]
+    day = period[8:]
     if part.isdecimal():
         pattern = ("d " if day else "") + ("MMM" if short else "MMMM")
         return f"{format_date(dt.date(int(period[:4]), int(part), int(day or 1)), pattern, locale=locale)} {year}"

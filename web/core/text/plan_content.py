@@ -211,7 +211,8 @@ def gap_words(finding: Finding) -> str:
     concerns_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
     details = [field_title(finding.field)] if "." in finding.field or concerns_number else []
     if finding.difference is not None:
-        stated, years = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
+        stated = format_baht(finding.computed + finding.difference)
+        years = format_baht(finding.computed)
         details.append(_("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=years))
         details.append(_("difference: %(baht)s baht", baht=format_baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
@@ -235,7 +236,9 @@ def gap_words(finding: Finding) -> str:
 
 def cell_words(cell: Cell, kind: ListKind) -> str:
     """Describe the problem with an imported cell, or else how its value changes."""
-    field, old, new = cell_title(cell.field, kind), value_words(cell.old), value_words(cell.new)
+    field = cell_title(cell.field, kind)
+    old = value_words(cell.old)
+    new = value_words(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
     if (cell.field, cell.doubt) == (REMOVE, Doubt.CONFLICT):

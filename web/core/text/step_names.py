@@ -39,7 +39,8 @@ def placed_names(steps: Mapping[str, Placed]) -> dict[str, str]:
 def _by_place(key: str, steps: Mapping[str, Placed]) -> str:
     step = steps[key]
     host, container = (steps[step_id].name if step_id in steps else "" for step_id in (step.host, step.scope))
-    before, after = _nearest(key, steps, ahead=True), _nearest(key, steps, ahead=False)
+    before = _nearest(key, steps, ahead=True)
+    after = _nearest(key, steps, ahead=False)
     placeholders = {"kind": step.kind, "before": before, "after": after}
     if host:
         return str(_("%(kind)s (at %(host)s)", host=host, **placeholders))
@@ -56,7 +57,9 @@ def _nearest(start: str, steps: Mapping[str, Placed], *, ahead: bool) -> str:
     """Return the name of the nearest named step before or after `start`, or "" if there is none."""
 
     def neighbours(key: str) -> Iterable[str]:
-        return () if key not in steps else steps[key].before if ahead else steps[key].after
+        if key not in steps:
+            return ()
+        return steps[key].before if ahead else steps[key].after
 
     names = (steps[key].name for key in walk_from([start], neighbours) if key != start and key in steps)
     return next(filter(None, names), "")

@@ -10,7 +10,8 @@ from flask_babel import gettext as _
 from markupsafe import Markup, escape
 
 _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
-_END_OF_RUN, _END_OF_ISOLATE = "\u202c", "\u2069"
+_END_OF_RUN = "\u202c"
+_END_OF_ISOLATE = "\u2069"
 _ISOLATES: Final = "\u2066\u2067\u2068"
 _HAS_SHAPE: Final = re.compile("[\n\t\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069]|  |[^ ]{25}")
 _PLACE_NAME: Final = re.compile("(?<![ก-๎])[ก-ฮเ-ไ][ก-๎]{3,19}(?![ก-๎])")
@@ -21,7 +22,8 @@ class TooMuchText(Exception):
     """Expected a text that fits its field, but it is longer; it is shown again, to be shortened."""
 
     def __init__(self, text: str, longest: int) -> None:
-        self.text, self.longest = text, longest
+        self.text = text
+        self.longest = longest
         super().__init__(f"Expected at most {longest} characters, but got {len(text)}.")
 
 

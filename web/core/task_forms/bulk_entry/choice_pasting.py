@@ -21,7 +21,8 @@ from workflows.imports.readers.pasted import Line, counts
 
 def choose(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Written, *, first: int) -> Put:
     """Set the choice of each row that a line names. Lines without names are applied in order from `first_row`."""
-    question, report = _question(node, convert_cell), Put()
+    question = _question(node, convert_cell)
+    report = Put()
     sheet = read_sheet(lines, question)
     entries = [entry for entry in sheet.entries if entry.line.text]
     reader = Answers(question, entries)
@@ -87,8 +88,20 @@ def _question(node: Node, convert_cell: Written) -> Question:
         return "".join(convert_cell(choice_field, cell).get(choice_field.name, ())) if cell else ""
 
     proposed = {choice(str(row.base.get(choice_field.key) or "")) for row in node.children}
-    usual = choice_field.mark_all.code if choice_field.mark_all else proposed.pop() if len(proposed) == 1 else ""
-    return Question(node.field, choice_field, next(iter(reason_fields), None), Rows(node), choice, usual)
+    if choice_field.mark_all:
+        default_code = choice_field.mark_all.code
+    elif len(proposed) == 1:
+        default_code = proposed.pop()
+    else:
+        default_code = ""
+    return Question(
+        parent=node.field,
+        asked=choice_field,
+        reason=next(iter(reason_fields), None),
+        rows=Rows(node),
+        choice=choice,
+        usual=default_code,
+    )
 
 
 def _names_elsewhere(entry: Entry, question: Question) -> bool:
@@ -99,7 +112,8 @@ def _names_elsewhere(entry: Entry, question: Question) -> bool:
 
 def _in_order(sheet: Sheet, question: Question, first: int, report: Put) -> list[list[int]]:
     """Return the row of each line by its number or position, or nothing unless each row has exactly one line."""
-    names, lines = question.rows.names, [entry.line for entry in sheet.entries]
+    names = question.rows.names
+    lines = [entry.line for entry in sheet.entries]
     nonempty_lines = [line for line in lines if line.text]
     if not nonempty_lines:
         return []
@@ -142,7 +156,8 @@ def _in_order(sheet: Sheet, question: Question, first: int, report: Put) -> list
 
 def _by_name(entries: Sequence[Entry], question: Question, report: Put) -> list[list[int]]:
     """Return the candidate rows of each line. Rows with identical names are assigned in order."""
-    rows, rows_per_entry = question.rows, list[list[int]]()
+    rows = question.rows
+    rows_per_entry = list[list[int]]()
     assigned_rows: set[int] = set()
     for entry in entries:
         candidates = rows.named(entry.texts(Role.NAME, Role.REMARK, Role.OTHER)) or rows.begun(entry.texts(Role.NAME))
@@ -201,7 +216,8 @@ def _answer(
 
     If they are ambiguous, clear it so that its old value does not look pasted.
     """
-    row, codes = node.children[row_index].row, {answer.code for answer in answers}
+    row = node.children[row_index].row
+    codes = {answer.code for answer in answers}
     doubt = next((answer.doubt for answer in answers if answer.doubt), "")
     doubt = doubt or (differing(question, codes) if len(codes) > 1 else "")
     name = question.asked.in_row(node.field, row).name
@@ -225,10 +241,8 @@ def _pass_over(
     """Report the rows that no line names, and clear proposed answers that the sheet may contradict."""
     unchanged_numbers = []
     for row_index in sorted(set(range(len(node.children))) - set(matched_rows)):
-        form_field, name = (
-            question.asked.in_row(node.field, node.children[row_index].row),
-            short(question.rows.names[row_index]),
-        )
+        form_field = question.asked.in_row(node.field, node.children[row_index].row)
+        name = short(question.rows.names[row_index])
         if empties and question.usual and "".join(inputs.get(form_field.name, ())) in {question.usual, ""}:
             inputs[form_field.name] = [""]
             report.ask(_("No line was found for “%(name)s”: please choose its answer.", name=name), [form_field.name])

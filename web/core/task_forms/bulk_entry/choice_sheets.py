@@ -131,22 +131,22 @@ def read_sheet(lines: Sequence[Line], question: Question) -> Sheet:
             sheet.rest = lines[index:]
             break
         if inline_section := _section_beside(line, question):
-            section, previous_entry = (
-                inline_section[0],
-                Entry(inline_section[1], columns, bool(columns), inline_section[0]),
-            )
+            section = inline_section[0]
+            previous_entry = Entry(inline_section[1], columns, bool(columns), inline_section[0])
             sheet.entries.append(previous_entry)
         elif new_section := _section(line, question) or (
             _answer_above(line, lines[index + 1 : index + 2], question, bare=bare) if by_name else ""
         ):
             if new_section == UNKNOWN and previous_entry and question.choice(line.text):
                 sheet.entries[-1] = replace(previous_entry, section=UNKNOWN)
-            section, previous_entry = new_section, None
+            section = new_section
+            previous_entry = None
         elif _heads(line, question) or (previous_entry is None and _heads_below(line, headings, question)):
             headings = (
                 line.cells if previous_entry or not _heads_below(line, headings, question) else _merged(headings, line)
             )
-            columns, previous_entry = _columns(headings, lines[index + 1 :], question), None
+            columns = _columns(headings, lines[index + 1 :], question)
+            previous_entry = None
         elif by_name and (not line.text or (_is_alone(line) and _TITLE.match(line.text))):
             sheet.titles.append(line)
         elif by_name and previous_entry and _goes_on(line, previous_entry, lines[index + 1 : index + 2], question):
@@ -303,12 +303,13 @@ def _doubted(titles: Sequence[Line], question: Question) -> str:
 
 def _group(text: str, question: Question) -> str:
     """Return the answer for a phrase such as "those who attended", UNKNOWN if it is ambiguous, or "" if absent."""
-    found = {
-        question.choice(begin + re.sub(r"(?<=ประชุม).*|[(:].*", "", rest))
-        or (question.usual if begin in {"มา", "เข้าร่วม", "ร่วม"} else UNKNOWN)
-        for begin, rest in _GROUP.findall(text if question.usual else "")
-    }
-    return UNKNOWN if len(found) > 1 else "".join(found)
+    codes: set[str] = set()
+    for verb, rest in _GROUP.findall(text if question.usual else ""):
+        code = question.choice(verb + re.sub(r"(?<=ประชุม).*|[(:].*", "", rest))
+        if not code:
+            code = question.usual if verb in {"มา", "เข้าร่วม", "ร่วม"} else UNKNOWN
+        codes.add(code)
+    return UNKNOWN if len(codes) > 1 else "".join(codes)
 
 
 def _goes_on(line: Line, above: Entry, below: Sequence[Line], question: Question) -> bool:

@@ -76,7 +76,8 @@ def _put(node: Node, inputs: dict[str, Sequence[str]]) -> Filled:
 def _copy(common_field: Field, row_field: Field, inputs: dict[str, Sequence[str]]) -> None:
     """Copy the common answer into a row. A long text is appended to the existing text; other values replace it."""
     if row_field.type is FieldType.TEXTAREA and _says(row_field, inputs):
-        existing_text, common_text = inputs[row_field.name][0].strip(), inputs[common_field.name][0].strip()
+        existing_text = inputs[row_field.name][0].strip()
+        common_text = inputs[common_field.name][0].strip()
         inputs[row_field.name] = [existing_text if common_text in existing_text else f"{existing_text}\n{common_text}"]
         return
     for source, target in zip(common_field.names(), row_field.names(), strict=True):

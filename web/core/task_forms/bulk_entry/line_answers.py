@@ -52,16 +52,20 @@ class Answers:
         tick_columns = {
             index for entry in entries for index, cell in enumerate(entry.line.cells) if cell in _TICKS - {"1"}
         }
-        self._has_ticks, self._ticks_differ = bool(tick_columns), len(tick_columns) > 1
+        self._has_ticks = bool(tick_columns)
+        self._ticks_differ = len(tick_columns) > 1
 
     def of(self, entry: Entry, name: str) -> Answer:
         """Return the answer of an entry. Words that belong to the row's `name` are not treated as answers."""
-        question, evidence, reasons = self._question, _Said(), entry.texts(Role.REASON)
+        question = self._question
+        evidence = _Said()
+        reasons = entry.texts(Role.REASON)
         for raw_cell, column in entry.cells():
             cell = canonical(raw_cell)
             reason_match = BECAUSE.fullmatch(raw_cell) if question.reason and column.role is Role.ANSWER else None
             if reason_match and question.choice(reason_match[1]):
-                cell, reasons = reason_match[1], [reason_match[2], *reasons]
+                cell = reason_match[1]
+                reasons = [reason_match[2], *reasons]
             if cell.strip("-–—._… ") and not (cell in _BLANKS and column.role in {Role.TICK, Role.SIGNATURE}):
                 self._read(cell, column, entry, name, evidence)
         answer = self._decide(entry, evidence)
@@ -69,7 +73,9 @@ class Answers:
         return answer
 
     def _read(self, cell: str, column: Column, entry: Entry, name: str, evidence: _Said) -> None:
-        question, role, is_mark = self._question, column.role, cell in _TICKS
+        question = self._question
+        role = column.role
+        is_mark = cell in _TICKS
         if role is Role.TICK:
             self._read_tick(cell, column, entry, evidence)
         elif role in {Role.REASON, Role.NOTHING, Role.FACT} or (role is Role.OTHER and cell.isdecimal()):
@@ -81,9 +87,12 @@ class Answers:
         elif role is not Role.OTHER or not entry.has(Role.ANSWER, Role.TICK, Role.SIGNATURE):
             codes = list(self._words(cell, name))
             evidence.codes |= {code for code in (*codes, column.code) if code} - {UNKNOWN}
-            evidence.codes -= {question.usual} if column.code and question.usual not in codes else set()
-            evidence.against += [cell] if UNKNOWN in (*codes, column.code) else []
-            evidence.unread += [cell] if role is Role.ANSWER and not codes else []
+            if column.code and question.usual not in codes:
+                evidence.codes.discard(question.usual)
+            if UNKNOWN in (*codes, column.code):
+                evidence.against.append(cell)
+            if role is Role.ANSWER and not codes:
+                evidence.unread.append(cell)
             evidence.is_signed |= role is Role.SIGNATURE and not codes
 
     def _read_tick(self, cell: str, column: Column, entry: Entry, evidence: _Said) -> None:
@@ -112,9 +121,11 @@ class Answers:
         if (code := question.choice(cell)) or not question.usual:
             yield from filter(None, [code])
             return
-        name_words, previous_word = _WORDS.split(canonical(name)), ""
+        name_words = _WORDS.split(canonical(name))
+        previous_word = ""
         for word in _WORDS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
-            is_surname, previous_word = previous_word == "นายก." and "จังหวัด" not in word, word
+            is_surname = previous_word == "นายก." and "จังหวัด" not in word
+            previous_word = word
             if not word or word in name_words:
                 continue
             if code := question.choice(word):
@@ -126,7 +137,8 @@ class Answers:
 
     def _decide(self, entry: Entry, evidence: _Said) -> Answer:
         question = self._question
-        default_code, denial = question.usual, question.denial
+        default_code = question.usual
+        denial = question.denial
         codes = (
             evidence.codes
             | ({entry.section} - {"", default_code, UNKNOWN})
@@ -156,7 +168,8 @@ class Answers:
 
     def _behind_the_name(self, entry: Entry) -> list[str]:
         """Return the cells that may be answers in unknown wording, in a list that seems to hold only names."""
-        cells, rows = entry.texts(Role.NAME), self._question.rows
+        cells = entry.texts(Role.NAME)
+        rows = self._question.rows
         name_columns = [index for index, cell in enumerate(cells) if rows.named([cell]) or rows.begun([cell])]
         trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.is_headed else []
         trailing_cells += entry.texts(Role.REMARK, Role.OTHER)

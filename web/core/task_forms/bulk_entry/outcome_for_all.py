@@ -42,7 +42,8 @@ def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[s
 
 def _set(node: Node, inputs: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
     name = node.field.name
-    code, remarks = _text(inputs, f"{name}:{OUTCOME}"), _text(inputs, f"{name}:{REMARKS}")
+    code = _text(inputs, f"{name}:{OUTCOME}")
+    remarks = _text(inputs, f"{name}:{REMARKS}")
     offered = options(next(child for child in node.field.children if child.key == DECISION))
     chosen = next((option for option in offered if option.code == code), None)
     if chosen is None or ASKS_FOR.get(code) == "comment":  # Outcomes that need a reason are set per plan.

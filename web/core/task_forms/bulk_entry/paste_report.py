@@ -61,7 +61,8 @@ class Put:
         message = _(
             "Column “%(heading)s” was taken to mean “%(label)s”. If it does not, undo the paste.", **placeholders
         )
-        self.remarks += [] if message in self.remarks else [message]
+        if message not in self.remarks:
+            self.remarks.append(message)
 
     def tell_joined(self, lines: Sequence[Line]) -> None:
         """Add a remark listing the lines that were read as part of the row above them."""

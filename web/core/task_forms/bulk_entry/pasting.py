@@ -121,7 +121,9 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
             continue
         button_pressed = bool(inputs.pop(f"{name}:{FILL}", ()))
         text = "".join(inputs.pop(f"{name}:{PASTED}", ()))
-        lists = [name, *([others.field.name] if (others := others_of(node.field, tree)) else [])]
+        lists = [name]
+        if others := others_of(node.field, tree):
+            lists.append(others.field.name)
         if go_back(lists, "".join(inputs.pop(f"{name}:{UNPASTE}", ())), inputs):
             results[node.id] = Filled(_("The paste has been undone."), ())
         elif text.strip():
@@ -143,7 +145,8 @@ def _fill(
     if takes_cells(node.field):
         fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
         convert_cell = partial(_written, options=options, month_first=month_first)
-        report, others = put_cells(node, lines, inputs, convert_cell, fixed_lists), others_of(node.field, tree)
+        report = put_cells(node, lines, inputs, convert_cell, fixed_lists)
+        others = others_of(node.field, tree)
         has_others = others is not None and put_others(others, report, inputs, convert_cell)
         remarks = (
             *_told(report.left),
@@ -364,7 +367,8 @@ def put_others(others: Node, report: Put, now: Typed, convert_cell: Written) -> 
         "Not found in this list, so added to “%(list)s”: “%(names)s”. Remove anyone who already has a row here.",
         **placeholders,
     )
-    report.remarks[:0] = [message] if placed else []
+    if placed:
+        report.remarks.insert(0, message)
     report.remarks += others_report.remarks
     return bool(placed)
 

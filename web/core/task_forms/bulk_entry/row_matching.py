@@ -32,7 +32,8 @@ class Rows:
 
     def __init__(self, node: Node) -> None:
         display_fields = [child for child in node.field.children if child.shown]
-        detail_fields, name_fields = display_fields[:-1], display_fields[-1:]
+        detail_fields = display_fields[:-1]
+        name_fields = display_fields[-1:]
         self.names = [
             "".join(str(row.base.get(name_field.key) or "") for name_field in name_fields) for row in node.children
         ]

@@ -51,7 +51,8 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Writt
         if target_input in child.field.names()
     )
     row, column = next(cells, (0, 0))
-    totals, lines = [line.text for line in lines if line.is_total], [line for line in lines if not line.is_total]
+    totals = [line.text for line in lines if line.is_total]
+    lines = [line for line in lines if not line.is_total]
     if node.field.fixed_rows:
         report = choose(node, lines, now, convert_cell, first=row)
     else:
@@ -110,19 +111,16 @@ def add_rows(
     known: Sequence[Known],
 ) -> Put:
     """Put each line into the next row whose cells are empty, or into a new row. Input is never overwritten."""
-    parent, report = node.field, Put()
-    headings: Sequence[str] = ()
+    parent = node.field
+    report = Put()
     rejected_cells: dict[int, list[tuple[int, str]]] = {}  # Row numbers and texts, by column index.
-    if lines and _is_heading(lines[0], parent.children, convert_cell):
-        headings, lines = lines[0].cells, lines[1:]
-        columns = _by_headings(headings, _asked(parent), report)
-    else:
-        columns = _in_order(lines, _asked(parent), convert_cell, first=start[1])
+    headings, lines, columns = _read_columns(parent, lines, convert_cell, report, first_column=start[1])
     # Includes rows from another paste.
     rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))
     empty_rows = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
-    names, filled_rows = Names(parent, rows, now), list[str]()
+    names = Names(parent, rows, now)
+    filled_rows = list[str]()
     repeated_indexes = _repeated(parent, lines, columns, now, convert_cell, free=empty_rows)
     for line_index, line in enumerate(lines):
         joined = _joined(line.written, columns)
@@ -137,7 +135,9 @@ def add_rows(
         if not empty_rows and len(rows) >= MAX_ROWS:
             report.left.append(line)
             continue
-        rows += [] if empty_rows else [f"n{(number := number + 1)}"]
+        if not empty_rows:
+            number += 1
+            rows.append(f"n{number}")
         row = empty_rows.pop(0) if empty_rows else rows[-1]
         report.count += 1
         filled_rows.append(row)
@@ -155,14 +155,24 @@ def add_rows(
     _tell_lacking(parent, columns if headings else _asked(parent), filled_rows, now, report)
     report.remarks += autofill_messages
     for column_index, cells in sorted(rejected_cells.items()):
-        if (column := columns[column_index] if column_index < len(columns) else None) is None:
-            report.remarks.append(
-                _without_field(cells, "".join(headings[column_index : column_index + 1]) or str(column_index + 1))
-            )
+        column = columns[column_index] if column_index < len(columns) else None
+        if column is None:
+            heading = "".join(headings[column_index : column_index + 1]) or str(column_index + 1)
+            report.remarks.append(_without_field(cells, heading))
         else:
             _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, report)
     now[f"{parent.name}:row"] = rows
     return report
+
+
+def _read_columns(
+    parent: Field, lines: Sequence[Line], convert_cell: Written, report: Put, *, first_column: int
+) -> tuple[Sequence[str], Sequence[Line], list[Field | None]]:
+    """Return the pasted headings (if any), the data lines and the field of each column."""
+    if lines and _is_heading(lines[0], parent.children, convert_cell):
+        headings = lines[0].cells
+        return headings, lines[1:], _by_headings(headings, _asked(parent), report)
+    return (), lines, _in_order(lines, _asked(parent), convert_cell, first=first_column)
 
 
 def _by_headings(headings: Sequence[str], input_fields: Sequence[Field], report: Put) -> list[Field | None]:
@@ -224,10 +234,8 @@ def _joined(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
     for column_index, column in enumerate(columns[: len(cells)]):
         if column is not None and (first := columns.index(column)) < column_index:
             separator = "\n" if column.type is FieldType.TEXTAREA else JOINT
-            joined[first], joined[column_index] = (
-                separator.join(dict.fromkeys(filter(None, [joined[first], cells[column_index]]))),
-                "",
-            )
+            joined[first] = separator.join(dict.fromkeys(filter(None, [joined[first], cells[column_index]])))
+            joined[column_index] = ""
     return joined
 
 
@@ -238,15 +246,14 @@ def _in_order(
     width = max((len(line.cells) for line in lines), default=0)
     takes_numbers = input_fields[first].type is FieldType.NUMBER and width <= len(input_fields)
     is_numbered = width > 1 and not takes_numbers and all(counts(line.cells[0]) for line in lines)
-    width -= is_numbered
+    offset = 1 if is_numbered else 0
+    width -= offset
     first = max(0, min(first, len(input_fields) - width))
     if first + width < len(input_fields) and input_fields[first].type in CHOICES:
-        # A table of the office may have no column for the choice with which ours begins.
-        first += not any(
-            convert_cell(input_fields[first], cell)
-            for line in lines
-            for cell in line.cells[is_numbered : is_numbered + 1]
-        )
+        # The pasted table may lack the choice column with which the form's table begins.
+        first_cells = (cell for line in lines for cell in line.cells[offset : offset + 1])
+        if not any(convert_cell(input_fields[first], cell) for cell in first_cells):
+            first += 1
     return [*([None] if is_numbered else []), *input_fields[first:]]
 
 
@@ -311,7 +318,8 @@ def _tell_unfit(cells: Sequence[tuple[int, str]], row_fields: Sequence[Field], i
 
 
 def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
-    numbers, label = ", ".join(str(row) for row, _text in cells), column.label
+    numbers = ", ".join(str(row) for row, _text in cells)
+    label = column.label
     texts = "”, “".join(dict.fromkeys(text for _row, text in cells))
     if len(cells) > 1:
         message = _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=label)
@@ -323,12 +331,14 @@ def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
 def sectors_by_name(parent: Field, rows: Sequence[str], now: Typed, convert_cell: Written) -> list[str]:
     """Fill in missing sectors that can be inferred from the office name, and return the messages for the user."""
     input_fields = [child for child in parent.children if child.has_value]
-    sector_field, office_field = field_headed("ภาคส่วน", input_fields), field_headed("หน่วยงาน", input_fields)
+    sector_field = field_headed("ภาคส่วน", input_fields)
+    office_field = field_headed("หน่วยงาน", input_fields)
     if sector_field is None or office_field is None:
         return []
     count = 0
     for row in rows:
-        row_field, name = sector_field.in_row(parent, row), "".join(now.get(office_field.in_row(parent, row).name, ()))
+        row_field = sector_field.in_row(parent, row)
+        name = "".join(now.get(office_field.in_row(parent, row).name, ()))
         kinds = (kind_of(written_out(part)) for part in name.split(JOINT))
         sectors = {SECTORS[kind] for kind in kinds if kind is not None and kind in _SURE}
         if (

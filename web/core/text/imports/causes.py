@@ -107,5 +107,9 @@ def _places(findings: Sequence[Finding]) -> str:
 
 def _ranges(numbers: Sequence[int]) -> list[str]:
     """Format sorted numbers as ranges of consecutive numbers."""
-    runs = ([number for _index, number in run] for _gap, run in groupby(enumerate(numbers), lambda at: at[1] - at[0]))
-    return [f"{run[0]}–{run[-1]}" if run[1:] else str(run[0]) for run in runs]
+    ranges: list[str] = []
+    # Consecutive numbers have the same difference from their index.
+    for _offset, pairs in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0]):
+        first, *rest = (number for _index, number in pairs)
+        ranges.append(f"{first}–{rest[-1]}" if rest else str(first))
+    return ranges

@@ -33,7 +33,8 @@ COUNT_LABELS: Final = {
 
 def example_sentence(example: Example) -> str:
     """Return a value as a sentence that says what, where and when."""
-    period, number = period_words(example.period), format_trimmed(Decimal(example.value))
+    period = period_words(example.period)
+    number = format_trimmed(Decimal(example.value))
     if example.is_fiscal and example.period.isdecimal():
         period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
     elif re.fullmatch(r"\d{4}-\d\d", example.period):

@@ -30,7 +30,8 @@ _STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT,
 
 def choice_label(choice: Choice) -> str:
     """Return the label of a choice, such as `Column C`."""
-    label, subject = str(ASPECTS[choice.aspect]), choice.subject
+    label = str(ASPECTS[choice.aspect])
+    subject = choice.subject
     if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
         return f"{label} {subject}".strip()
     if choice.aspect is Aspect.UNIT:

@@ -300,7 +300,8 @@ def finding_words(finding: Finding) -> str:
         return f"{str(template) % placeholders} ({comparison})"
     if finding.computed is None or finding.difference is None:
         return str(template) % placeholders
-    stated, computed = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
+    stated = format_baht(finding.computed + finding.difference)
+    computed = format_baht(finding.computed)
     if finding.code is Code.SUM_MISMATCH:
         comparison = _("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=computed)
     else:
