@@ -1,1 +1,1 @@
-"""Several machines on one: web processes behind nginx, workers, one PostgreSQL behind pgbouncer, driven over HTTP."""
+"""Scaling benchmark that runs web processes, workers, nginx, pgbouncer and PostgreSQL on one machine."""

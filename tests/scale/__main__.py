@@ -1,4 +1,4 @@
-"""`make scale`: completions a second against web processes, workers, proxy and pool, and where the time goes."""
+"""`make scale`: measures completed tasks per second and processor time for several cluster layouts."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class Load:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """What one shape of the installation reached; milliseconds of processor time for each completion."""
+    """The results of one cluster layout. `cpu_ms` is the processor time per completed task."""
 
     shape: str
     completions: int
@@ -98,8 +98,8 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
         postgres = Postgres(admin)
         prepared = postgres.create_empty()
         planning.prepare(prepared, len(load.warming) + len(load.measured))
-        lines: list[Line] = []
-        told: list[str] = []
+        measurements: list[Line] = []
+        check_reports: list[str] = []
         faults: list[str] = []
 
         @contextmanager
@@ -121,23 +121,25 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
             (Shape(2, workers=2, pooled=True), "a machine restarts", _one_machine_restarts(load)),
         )
         checks = () if no_checks else checks
-        with Progress(*columns, console=console) as shown:
-            task = shown.add_task("", total=len(shapes) + len(checks))
+        with Progress(*columns, console=console) as progress:
+            task = progress.add_task("", total=len(shapes) + len(checks))
             for shape in shapes:
-                shown.update(task, description=shape.words)
+                progress.update(task, description=shape.words)
                 with installation(shape) as (cluster, _engine):
-                    lines.append(_measure(cluster, load, faults))
-                shown.advance(task)
-            for shape, words, check in checks:
-                shown.update(task, description=f"{shape.words}: {words}")
+                    measurements.append(_measure(cluster, load, faults))
+                progress.advance(task)
+            for shape, check_name, check in checks:
+                progress.update(task, description=f"{shape.words}: {check_name}")
                 with installation(shape) as (cluster, engine):
-                    told.append(f"{shape.words}: {check(cluster, engine, faults)}")
-                shown.advance(task)
+                    check_reports.append(f"{shape.words}: {check(cluster, engine, faults)}")
+                progress.advance(task)
         postgres.close()
-    _print(lines, told)
+    _print(measurements, check_reports)
     if path is not None:
         path.write_text(
-            json.dumps({"lines": [asdict(line) for line in lines], "checks": told, "faults": faults}, indent=1)
+            json.dumps(
+                {"lines": [asdict(line) for line in measurements], "checks": check_reports, "faults": faults}, indent=1
+            )
         )
     for fault in faults[:20]:
         click.echo(f"FAULT {fault}", err=True)
@@ -198,12 +200,12 @@ def _left(engine: ProcessEngine) -> int:
 
 
 def _over_tls(cluster: Cluster, _engine: ProcessEngine, faults: list[str]) -> str:
-    """The cookie is bound to TLS, and browsers are told to stay there."""
+    """Check that cookies are secure and that HSTS is sent over TLS."""
     trusting = ssl._create_unverified_context()
     with urllib.request.urlopen(f"https://127.0.0.1:{cluster.tls_port}/sign-in", context=trusting) as answer:
         cookies, strict = answer.headers.get_all("Set-Cookie", []), answer.headers.get("Strict-Transport-Security")
     proper = bool(cookies) and all(
-        one.startswith("__Host-") and "Secure" in one and "HttpOnly" in one for one in cookies
+        cookie.startswith("__Host-") and "Secure" in cookie and "HttpOnly" in cookie for cookie in cookies
     )
     if not (proper and strict):
         faults.append(f"over TLS: {cookies} {strict}")
@@ -226,7 +228,7 @@ def _one_machine_restarts(load: Load) -> Check:
     return check
 
 
-def _print(lines: list[Line], told: list[str]) -> None:
+def _print(lines: list[Line], check_reports: list[str]) -> None:
     parts = ("web", "postgresql", "pgbouncer", "nginx", "workers", "driver")
     table = Table(title="Completions (inbox, open, claim, open, complete) over HTTP; CPU milliseconds for each")
     for head in ("shape", "per s", "median ms", "p95 ms", "page median", "page p95", *parts, "cores busy"):
@@ -238,8 +240,8 @@ def _print(lines: list[Line], told: list[str]) -> None:
         table.add_row(*row, f"{line.busy_cores:.2f}")
     console = Console(width=None if sys.stdout.isatty() else 190)
     console.print(table)
-    for words in told:
-        console.print(words)
+    for report in check_reports:
+        console.print(report)
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ from tests.soak.harness.site import Site, free_port
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """How many of what."""
+    """The number of web machines and workers, and whether pgbouncer and nginx are used."""
 
     web: int  # machines, each one process with eight threads
     workers: int = 1
@@ -34,7 +34,7 @@ class Shape:
 
 @dataclass
 class Cluster:
-    """What runs."""
+    """The processes and ports of a running installation."""
 
     shape: Shape
     port: int
@@ -45,20 +45,20 @@ class Cluster:
 
     def browsers(self, logins: Sequence[str]) -> list[Browser]:
         """Sign people in."""
-        found = [Browser(self.port, login) for login in logins]
-        for browser in found:
+        browsers = [Browser(self.port, login) for login in logins]
+        for browser in browsers:
             browser.sign_in()
             browser.close()
-        return found
+        return browsers
 
     def complaints(self) -> list[str]:
-        """Return what only a fault of the product writes."""
+        """Return the log entries that indicate a bug in the product."""
         return [line for site in (*self.machines, self.workers) for line in site.complaints()]
 
 
 @contextmanager
 def started(shape: Shape, url: str, home: Path) -> Iterator[Cluster]:
-    """Start everything, and end it."""
+    """Start the processes of a cluster, and stop them on exit."""
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir(parents=True)
     with ExitStack() as stack:
@@ -79,7 +79,9 @@ def started(shape: Shape, url: str, home: Path) -> Iterator[Cluster]:
         if shape.proxied:
             port, tls_port = free_port(), free_port()
             proxy = stack.enter_context(
-                programs.nginx(home / "nginx", port=port, tls_port=tls_port, machines=[one.port for one in machines])
+                programs.nginx(
+                    home / "nginx", port=port, tls_port=tls_port, machines=[machine.port for machine in machines]
+                )
             )
             parts.append(Part("nginx", (proxy.pid,)))
         parts.append(Part("web", tuple(machine.server.pid for machine in machines)))

@@ -22,17 +22,17 @@ class Part:
 
 def used(parts: list[Part]) -> dict[str, float]:
     """Return the processor time of each part so far, with that of this process."""
-    own = psutil.Process().cpu_times()
-    return {"driver": own.user + own.system, **{part.name: part.seconds() for part in parts}}
+    driver_times = psutil.Process().cpu_times()
+    return {"driver": driver_times.user + driver_times.system, **{part.name: part.seconds() for part in parts}}
 
 
 def between(before: Mapping[str, float], after: Mapping[str, float]) -> dict[str, float]:
-    """Return what was used between two moments."""
+    """Return the processor seconds that each group used between two readings."""
     return {name: after[name] - before.get(name, 0.0) for name in after}
 
 
 def postmaster(port: int) -> int:
-    """Return the process that leads the PostgreSQL that listens on a port."""
+    """Return the id of the main PostgreSQL process that listens on a port."""
     for connection in psutil.net_connections("tcp"):
         if connection.status == psutil.CONN_LISTEN and connection.laddr.port == port and connection.pid:
             return int(connection.pid)

@@ -21,7 +21,7 @@ _ROW = re.compile(r'<a href="/tasks/(\d+)[^>]* data-task-link[^>]*>([^<]*)</a>')
 
 @dataclass
 class Tally:
-    """What came of it."""
+    """The counts, response times and faults of a load test."""
 
     completions: int = 0
     seconds: float = 0.0
@@ -42,7 +42,7 @@ class Tally:
 
 
 class Drive:
-    """Planners who do their provinces' tasks, so many `people` at once; `wait` lets them finish."""
+    """Completes the planners' tasks in `people` threads. `wait` blocks until they finish."""
 
     def __init__(self, browsers: Sequence[Browser], people: int) -> None:
         self.tally = Tally()

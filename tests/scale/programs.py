@@ -71,16 +71,29 @@ def missing() -> list[str]:
 
 @contextmanager
 def nginx(home: Path, *, port: int, tls_port: int, machines: Sequence[int]) -> Iterator[subprocess.Popen[bytes]]:
-    """Run nginx before web processes on these ports."""
+    """Run nginx as a reverse proxy for the web processes on these ports."""
     home.mkdir(parents=True, exist_ok=True)
     subprocess.run(
         [
-            "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=localhost",
-            "-keyout", str(home / "key.pem"), "-out", str(home / "certificate.pem"),
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-days",
+            "2",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            str(home / "key.pem"),
+            "-out",
+            str(home / "certificate.pem"),
         ],
-        check=True, capture_output=True,
-    )  # fmt: skip
-    servers = "\n    ".join(f"server 127.0.0.1:{one} max_fails=0;" for one in machines)
+        check=True,
+        capture_output=True,
+    )
+    servers = "\n    ".join(f"server 127.0.0.1:{web_port} max_fails=0;" for web_port in machines)
     path = home / "nginx.conf"
     path.write_text(NGINX.format(home=home, servers=servers, port=port, tls_port=tls_port))
     with _running([str(_find("nginx")), "-c", str(path), "-p", str(home)], port) as program:
@@ -105,7 +118,7 @@ def proxying(home: Path, site: str, *, port: int) -> Iterator[subprocess.Popen[b
 
 @contextmanager
 def pgbouncer(home: Path, url: str, *, port: int, pool: int) -> Iterator[tuple[subprocess.Popen[bytes], str]]:
-    """Run pgbouncer by transactions before a database; yields it with the url that leads through it."""
+    """Run pgbouncer in transaction mode, and yield its process and its database URL."""
     home.mkdir(parents=True, exist_ok=True)
     server = make_url(url)
     text = PGBOUNCER.format(

@@ -1,1 +1,1 @@
-"""What the tests share: drivers, builders, clocks, databases."""
+"""Shared test helpers: drivers, builders, clocks and databases."""

@@ -1,4 +1,4 @@
-"""A clock in the test's hand."""
+"""A clock that tests set and advance."""
 
 from __future__ import annotations
 
@@ -27,5 +27,5 @@ class ManualClock:
 
 
 def _read(moment: dt.datetime | str) -> dt.datetime:
-    found = dt.datetime.fromisoformat(moment) if isinstance(moment, str) else moment
-    return (found if found.tzinfo else found.replace(tzinfo=dt.UTC)).astimezone(dt.UTC)
+    parsed = dt.datetime.fromisoformat(moment) if isinstance(moment, str) else moment
+    return (parsed if parsed.tzinfo else parsed.replace(tzinfo=dt.UTC)).astimezone(dt.UTC)

@@ -17,6 +17,6 @@ class Command:
         self.environment = {"SAANPHAEN_DATABASE_URL": url, "SAANPHAEN_DATA_DIR": str(folder)}
 
     def __call__(self, *arguments: str, **options: str) -> Result:
-        found = CliRunner(env=self.environment).invoke(cli, list(arguments), **options)
-        assert "Traceback" not in found.output, found.output
-        return found
+        result = CliRunner(env=self.environment).invoke(cli, list(arguments), **options)
+        assert "Traceback" not in result.output, result.output
+        return result

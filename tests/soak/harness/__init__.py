@@ -1,1 +1,1 @@
-"""What the reliability plans share: installations of real processes, browsers, people, load, and the oracle."""
+"""Shared parts of the soak tests: installations, HTTP clients, simulated users and database checks."""

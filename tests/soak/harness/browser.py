@@ -1,4 +1,4 @@
-"""A browser over real HTTP: cookies, the token of forms, and a plain word when the line broke before the answer."""
+"""An HTTP client that keeps cookies and the CSRF token, and reports broken connections."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class LineBroke(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What came back."""
+    """The status, headers and body of a response."""
 
     status: int
     headers: Mapping[str, str]
@@ -40,7 +40,7 @@ class Answer:
 
     @property
     def location(self) -> str:
-        """Where it leads to, without what only the page's layout needs."""
+        """The Location header, or an empty string."""
         return self.headers.get("location", "")
 
 
@@ -52,7 +52,8 @@ class Browser:
     person: str
     keep_alive: bool = True
     cookies: dict[str, str] = field(default_factory=dict)
-    windows: list[Browser] = field(default_factory=list, repr=False)  # of all people of a site: it hangs up for them
+    # all browsers of a site, which closes them
+    windows: list[Browser] = field(default_factory=list, repr=False)
     _token: str = ""
     _line: http.client.HTTPConnection | None = None
     _used: float = 0.0
@@ -70,7 +71,7 @@ class Browser:
         self.get("/tasks")  # the token of forms belongs to the session
 
     def window(self) -> Browser:
-        """Open another window of the same browser: the same session on another line."""
+        """Return a second browser with the same session and its own connection."""
         window = Browser(self.port, self.person, self.keep_alive, dict(self.cookies), self.windows, self._token)
         self.windows.append(window)
         return window
@@ -78,9 +79,9 @@ class Browser:
     def get(self, path: str, headers: Mapping[str, str] | None = None) -> Answer:
         """Open a page."""
         answer = self._send("GET", path, None, {"Accept": "text/html", **(headers or {})})
-        found = _TOKEN.search(answer.text) if answer.status < HTTPStatus.MULTIPLE_CHOICES else None
-        if found:
-            self._token = found.group(1)
+        token_match = _TOKEN.search(answer.text) if answer.status < HTTPStatus.MULTIPLE_CHOICES else None
+        if token_match:
+            self._token = token_match.group(1)
         return answer
 
     def post(self, path: str, form: Mapping[str, str | list[str]] | None = None) -> Answer:
@@ -108,7 +109,7 @@ class Browser:
         return self._send("POST", path, body, {"Content-Type": f"multipart/form-data; boundary={border}"})
 
     def post_and_hang_up(self, path: str, form: Mapping[str, str] | None = None) -> None:
-        """Send a form whole and cut the line before the answer can arrive."""
+        """Send a complete form, and close the connection before the response arrives."""
         body, headers = self.encoded(form)
         lines = [f"POST {path} HTTP/1.1", f"Host: 127.0.0.1:{self.port}", f"Content-Length: {len(body)}"]
         lines += [f"{name}: {value}" for name, value in {**headers, **self._headers()}.items()]
@@ -126,7 +127,7 @@ class Browser:
         return _TASK.findall(answer.text) if answer.status == HTTPStatus.OK else []
 
     def close(self) -> None:
-        """Hang up."""
+        """Close the connection."""
         if self._line is not None:
             self._line.close()
             self._line = None
@@ -137,7 +138,7 @@ class Browser:
 
     def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
         if time.monotonic() - self._used > _IDLE:
-            self.close()  # the server hangs up on who is idle; a browser opens a new line then
+            self.close()  # the server closes idle connections
         if self._line is None:
             self._line = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_PATIENCE)
         try:

@@ -1,4 +1,4 @@
-"""Workers that live in a time of their own: told what o'clock it is, they do all that is due and say so."""
+"""Worker processes with manual clocks. Each receives a time, runs the due jobs and reports back."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class Climber:
         theirs.close()
 
     def go(self, now: str) -> None:
-        """Let it do what is due at a moment."""
+        """Ask the worker to run the jobs that are due at `now`."""
         self._ours.send(now)
 
     def wait(self) -> None:
@@ -42,7 +42,7 @@ class Climber:
         self._ours.recv()
 
     def kill(self) -> None:
-        """Kill it in the middle of whatever it does."""
+        """Kill the worker immediately."""
         self._process.kill()
         self._process.join()
         self._process.close()
@@ -59,7 +59,7 @@ class Climbers:
         self.killed = 0
 
     def work(self, now: str, *, kill: bool = False, meanwhile: Callable[[], None] | None = None) -> None:
-        """Let all do what is due at a moment; `kill` one of them on the way, its successor goes on."""
+        """Run the due jobs in all workers. With `kill`, one worker is killed and replaced midway."""
         for worker in self._workers:
             worker.go(now)
         if meanwhile is not None:
@@ -76,29 +76,29 @@ class Climbers:
             worker.wait()
 
     def end(self) -> None:
-        """Send all home."""
+        """Kill all workers."""
         for worker in self._workers:
             worker.kill()
 
 
 @contextmanager
 def climbers(url: str, count: int, random: Random) -> Iterator[Climbers]:
-    """Employ workers; nobody stays behind."""
-    found = Climbers(url, count, random)
+    """Start a pool of workers, and kill them on exit."""
+    pool = Climbers(url, count, random)
     try:
-        yield found
+        yield pool
     finally:
-        found.end()
+        pool.end()
 
 
-def work(told: Connection[Any, Any], url: str) -> None:
-    """Do what is due whenever a moment is told."""
+def work(pipe: Connection[Any, Any], url: str) -> None:
+    """Run the due jobs for each time that arrives on the pipe."""
     logging.disable(logging.CRITICAL)
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.CRITICAL))
     clock = ManualClock()
     engine = None
     while True:
-        clock.set(told.recv())
+        clock.set(pipe.recv())
         while True:
             try:
                 engine = engine or open_engine(url, clock=clock)
@@ -106,4 +106,4 @@ def work(told: Connection[Any, Any], url: str) -> None:
                 break
             except (EngineError, SQLAlchemyError):  # the database restarts
                 time.sleep(_AGAIN)
-        told.send("done")
+        pipe.send("done")

@@ -1,4 +1,4 @@
-"""What everybody must be told, kept by hand: due dates and rungs counted day by day, people looked up in a list."""
+"""An independent model that predicts due dates and reminders by counting day by day."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _END: Final = dt.time(23, 59, 59)
 
 
 class Rung(NamedTuple):
-    """Something that a ladder said: of which clock, for which due date, when it was to be said and when it was."""
+    """An escalation level that a deadline reached, with its planned and actual times."""
 
     clock: int
     days: int
@@ -27,7 +27,7 @@ class Rung(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Office:
-    """A unit, the areas whose days off it has, and whom each rung tells."""
+    """A unit, the areas whose holidays apply to it, and the positions notified at each level."""
 
     unit: str
     areas: tuple[str, ...]
@@ -36,17 +36,17 @@ class Office:
 
 @dataclass
 class PaperClock(SlowClock):
-    """A due date on paper; `counted` is the day from which it counts, and how many working days (0: that day itself)."""
+    """A deadline in the model. `counted` holds its start day and its number of working days."""
 
     number: int = 0
     office: Office | None = None
     counted: tuple[dt.date, int] | None = None
     waits: bool = False
-    """A day off was announced: nothing is said before its due date is counted again."""
+    """Whether reminders are paused until the due date is recalculated after a holiday change."""
 
 
 class CountryOnPaper:
-    """All due dates that run, and all that was to be said."""
+    """The open deadlines and all reminders that should have been sent."""
 
     def __init__(self, holders: Mapping[str, list[str]]) -> None:
         self.clocks: dict[str, PaperClock] = {}
@@ -73,11 +73,11 @@ class CountryOnPaper:
         self._move(clock, _end_of(day), now)
 
     def is_closed(self, day: dt.date, area: str) -> bool:
-        """Tell whether a day stands in red for an area."""
+        """Return whether a day is a holiday in an area."""
         return day in self._closed.get(area, ())
 
     def announce(self, day: dt.date, area: str, now: dt.datetime, *, withdraw: bool = False) -> None:
-        """Write a day off into the calendar, or strike it out."""
+        """Add or withdraw a holiday."""
         if not withdraw:
             self._close(day, area)
         days = self._closed.setdefault(area, set())
@@ -91,7 +91,7 @@ class CountryOnPaper:
                 clock.waits = True
 
     def _close(self, day: dt.date, area: str) -> None:
-        """Let what an order has set for a day on which offices now close run to the next working day."""
+        """Mark fixed due dates that fall on a new holiday for moving to the next working day."""
         for clock in self.clocks.values():
             assert clock.office is not None
             is_set = clock.counted is None and clock.due == _end_of(day)
@@ -99,18 +99,18 @@ class CountryOnPaper:
                 clock.counted = day, 0
 
     def climb(self, now: dt.datetime) -> None:
-        """Say what is to be said by a moment at which workers run."""
+        """Record the reminders that workers should send when they run at `now`."""
         if self._counted_at is not None and self._counted_at <= now:
             self._counted_at = None
             self._count_again(now)
         for clock in self.clocks.values():
             while not clock.waits and clock.look is not None and clock.look <= now:
-                found = self._next(clock)
-                if found is not None and found[1] <= now:
+                next_level = self._next(clock)
+                if next_level is not None and next_level[1] <= now:
                     if (morning := slow_morning(now, self._days_off(clock.office))) > now:
                         clock.look = morning
                         break
-                    self._say(clock, *found, now)
+                    self._say(clock, *next_level, now)
                 self._plan(clock)
 
     def _count_again(self, now: dt.datetime) -> None:
@@ -128,8 +128,8 @@ class CountryOnPaper:
         self._plan(clock)
 
     def _plan(self, clock: PaperClock) -> None:
-        found = self._next(clock)
-        clock.look = found[1] if found is not None else None
+        next_level = self._next(clock)
+        clock.look = next_level[1] if next_level is not None else None
 
     def _next(self, clock: PaperClock) -> tuple[int, dt.datetime] | None:
         return clock.next(RUNGS, lambda days: self._stands(clock, days))

@@ -1,4 +1,4 @@
-"""The processes that the plans run: people side by side, a moment of waiting, a called process, rework without end."""
+"""BPMN processes for the soak tests."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ FORMS: Final = {"note.form": json.dumps(NOTE).encode()}
 
 
 def rework() -> dict[str, bytes]:
-    """Two tasks side by side, one of them nagged about, their join, a called task; again, until `rounds` are done."""
+    """Return a process that repeats two parallel tasks and a call activity `rounds` times."""
     child = process("soak_child", "งานย่อย").start().user_task("sign", groups=PLANNER, form="note").end()
     whole = process("soak_rework", "งานวนแก้ไข").start().exclusive("again").parallel("split")
     whole.user_task("draft", groups=PLANNER, form="note").parallel("join")
@@ -34,7 +34,7 @@ def one_step(key: str = "soak_one", *, groups: str = PLANNER) -> dict[str, bytes
 
 
 def alarm(key: str = "soak_alarm") -> dict[str, bytes]:
-    """A moment of waiting, then a task."""
+    """Return a process with a timer and then a task."""
     waiting = process(key, "นาฬิกาปลุก").start().catch("ring", date="= at")
     return {**waiting.user_task("awake", groups=PLANNER, form="note").end().file(), **FORMS}
 

@@ -1,4 +1,4 @@
-"""A country at work for years: steps begin and end, days off come and go, orders extend due dates and let others act."""
+"""Simulates years of tasks, holiday changes, deadline extensions and acting orders."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _SUBSTITUTES: Final = tuple(f"substitute{number}" for number in range(20))
 
 
 class Country:
-    """The people of all units, and the same on paper."""
+    """Applies the same random events to the engine and to the reference model, `paper`."""
 
     def __init__(self, engine: ProcessEngine, clock: ManualClock, random: Random, units: int) -> None:
         self.engine = engine
@@ -39,7 +39,9 @@ class Country:
         self.random = random
         self._offices = random.sample(_offices(), units)
         holders = {PLANNER: list(PLANNERS), GOVERNOR: list(GOVERNORS)}
-        positions = {position for office in self._offices for told in office.tells.values() for position in told}
+        positions = {
+            position for office in self._offices for recipients in office.tells.values() for position in recipients
+        }
         holders |= {position: [position] for position in positions - holders.keys()}
         self.paper = CountryOnPaper(holders)
         self._heads = sorted(position for position in positions if position.startswith(("governor", "province_office")))
@@ -70,11 +72,11 @@ class Country:
 
     def _appoint(self, positions: list[str]) -> None:
         names = [*positions, *_SUBSTITUTES]
-        held = {"valid_from": _LONG_AGO, "recorded_at": _LONG_AGO, "recorded_by": SYSTEM.id, "end_reason": ""}
+        term = {"valid_from": _LONG_AGO, "recorded_at": _LONG_AGO, "recorded_by": SYSTEM.id, "end_reason": ""}
         with self.engine.unit_of_work() as uow:
             uow.session.execute(insert(Person), [{"id": name, "name": f"{name} (สมมติ)"} for name in names])
-            holdings = [{"person_id": position, "position": position, **held} for position in positions]
-            uow.session.execute(insert(Holding), holdings)
+            appointments = [{"person_id": position, "position": position, **term} for position in positions]
+            uow.session.execute(insert(Holding), appointments)
 
     def _begin(self, now: dt.datetime, count: int) -> None:
         begun: dict[int, tuple[Office, int]] = {}
@@ -136,23 +138,31 @@ class Country:
 
     def _let_act(self, now: dt.datetime) -> None:
         position, person = self.random.choice(self._heads), self.random.choice(_SUBSTITUTES)
-        if any(each[0] == position and each[3] > now for each in self.paper.acting):
+        if any(order[0] == position and order[3] > now for order in self.paper.acting):
             return
         end = now + self.random.randint(5, 40) * DAY
         with self.engine.unit_of_work() as uow:
             make_order(
-                uow.session, person, position, kind=ActingKind.ON_BEHALF, number="1", dated=now.date(), start=now,
-                end=end, actor=SYSTEM, now=now,
-            )  # fmt: skip
-        self.paper.acting = [each for each in self.paper.acting if each[3] > now - 7 * DAY]
+                uow.session,
+                person,
+                position,
+                kind=ActingKind.ON_BEHALF,
+                number="1",
+                dated=now.date(),
+                start=now,
+                end=end,
+                actor=SYSTEM,
+                now=now,
+            )
+        self.paper.acting = [order for order in self.paper.acting if order[3] > now - 7 * DAY]
         self.paper.acting.append((position, person, now, end))
         self.acting += 1
 
 
 def _offices() -> list[Office]:
-    """Return the 94 units with whom the ladder tells there, as the rules of escalation list them."""
+    """Return the 94 units with the positions that each escalation level notifies."""
     desk = "nesdc@TH"
-    found = []
+    offices = []
     for code, province in provinces().items():
         planner, governor = f"province_strategy@{code}", f"governor@{code}"
         reminded = dict.fromkeys((-5, -1, 0), (planner,))
@@ -161,9 +171,9 @@ def _offices() -> list[Office]:
             3: (governor,),
             5: (f"cluster_head@{province.cluster}", desk),
         }
-        found.append(Office(code, areas_of_code(code), reminded | late))
+        offices.append(Office(code, areas_of_code(code), reminded | late))
     for code in clusters():
         office, head = f"cluster_office@{code}", f"cluster_head@{code}"
         late = {1: (office, head), 5: (head, desk)}  # a cluster lies in no province and has no governor
-        found.append(Office(code, areas_of_code(code), dict.fromkeys((-5, -1, 0), (office,)) | late))
-    return found
+        offices.append(Office(code, areas_of_code(code), dict.fromkeys((-5, -1, 0), (office,)) | late))
+    return offices

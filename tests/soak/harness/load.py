@@ -1,4 +1,4 @@
-"""People at work: threads that take and finish tasks through the pages, try again when the line breaks, and keep book."""
+"""Simulated users who complete tasks over HTTP, retry after broken connections and record the responses."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _GIVE_UP = 120.0  # seconds during which one submission is tried again and again
 
 @dataclass(slots=True)
 class Book:
-    """What the people were told."""
+    """The responses that the simulated users received."""
 
     acknowledged: list[str] = field(default_factory=list)  # one entry for each submission answered as done
     answers: Counter[int] = field(default_factory=Counter)
@@ -38,7 +38,7 @@ class Book:
 
 
 class People:
-    """Several people, each with a thread and a browser; leaving waits for them all."""
+    """Runs one thread for each browser. Leaving the context waits for all threads."""
 
     def __init__(self, browsers: Sequence[Browser], *, seed: int, twice: float = 0.15) -> None:
         self.book = Book()
@@ -82,14 +82,14 @@ class People:
             browser.close()
 
     def _once(self, browser: Browser, random: Random) -> None:
-        # What is mine first: else what was taken before a fault would lie about.
-        mine = browser.task_ids("mine")
-        tasks = mine or browser.task_ids("takeable")
+        # Claimed tasks come first, or those claimed before a fault would never be completed.
+        claimed = browser.task_ids("mine")
+        tasks = claimed or browser.task_ids("takeable")
         if not tasks:
             time.sleep(_BREATH)
             return
         task = random.choice(tasks)
-        if not mine and self._see(browser.post(f"/tasks/{task}/claim")).status != HTTPStatus.SEE_OTHER:
+        if not claimed and self._see(browser.post(f"/tasks/{task}/claim")).status != HTTPStatus.SEE_OTHER:
             return
         if random.random() < self._twice:
             window = browser.window()
@@ -102,7 +102,7 @@ class People:
         self._submit(browser, task)
 
     def _submit(self, browser: Browser, task: str) -> None:
-        """Finish a task; the same submission is sent again until somebody says what became of it."""
+        """Complete a task, repeating the same submission until the server gives a definite response."""
         form = {"v:note": f"ทำแล้ว {task}", "once": secrets.token_urlsafe(16)}
         end = time.monotonic() + _GIVE_UP
         while time.monotonic() < end:
@@ -138,7 +138,7 @@ class People:
 
 
 def improper(answer: Answer) -> str:
-    """Say what is wrong with an answer that people at work may never get; empty when it is proper."""
+    """Describe what is wrong with a response, or return an empty string if it is acceptable."""
     if answer.status == HTTPStatus.SERVICE_UNAVAILABLE:
         return "" if answer.headers.get("retry-after") else "a 503 without Retry-After"
     if answer.status in (HTTPStatus.OK, HTTPStatus.SEE_OTHER, HTTPStatus.CONFLICT, HTTPStatus.FORBIDDEN):

@@ -1,6 +1,6 @@
-"""The product with a fault built in, for showing that the oracle bites: `python -m … MUTANT serve`.
+"""Runs the product with an injected bug, to show that the oracle detects it: `python -m … MUTANT serve`.
 
-Nothing of this stands in the product: the statements are rewritten on their way to the database.
+The bugs are injected by rewriting SQL statements, so the product contains none of this code.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _PAUSE: Final = 0.1  # seconds between two commits, or what is read and what is 
 
 
 def two_transactions() -> None:
-    """Commit what becomes of the state before the rows of history and of the instance: two transactions, not one."""
+    """Commit before writing history, which splits a command into two transactions."""
 
     @event.listens_for(Engine, "before_cursor_execute")
     def split(connection: Any, _cursor: Any, statement: str, *_: Any) -> None:
@@ -41,7 +41,7 @@ def two_transactions() -> None:
 
 
 def no_lock() -> None:
-    """Read, think, write: no row is locked, no version is compared, the last writer wins."""
+    """Remove row locks and version checks, so that the last writer wins."""
     from engine.store.database import SqliteDialect
 
     @event.listens_for(Engine, "before_cursor_execute", retval=True)
@@ -63,7 +63,7 @@ MUTANTS: Final[dict[str, Callable[[], None]]] = {"two-transactions": two_transac
 
 
 def main() -> None:
-    """Build the fault in, then be the command `saanphaen`."""
+    """Inject the bug, then run the `saanphaen` command."""
     from web.cli import main as product
 
     MUTANTS[sys.argv.pop(1)]()

@@ -1,4 +1,4 @@
-"""Figures for tables: quantiles, and lines of plain SQL."""
+"""Quantiles and plain SQL queries for the reports of soak tests."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from engine import open_database
 
 
 def quantile(values: Sequence[float], share: float) -> float:
-    """Return the value below which a share of them lies; 0.0 of none."""
+    """Return a quantile of the values, or 0.0 if there are none."""
     if not values:
         return 0.0
     ordered = sorted(values)
@@ -19,7 +19,7 @@ def quantile(values: Sequence[float], share: float) -> float:
 
 
 def rows(url: str, statement: str, **values: object) -> list[Any]:
-    """Ask the product's own database in plain SQL, on a connection of one's own."""
+    """Run an SQL query on a new connection, and return its rows."""
     engine = open_database(url)
     try:
         with engine.connect() as connection:

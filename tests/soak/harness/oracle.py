@@ -1,7 +1,7 @@
-"""The oracle: reads the product's own database after the faults, and counts what must never be.
+"""Counts the consistency violations in the database after a soak test.
 
-`examine` works on what browsers were told (acknowledgements) and on what the database holds: rows, stored state and
-the audit trail. It uses plain SQL and the interpreter's stored state, never the code that wrote them.
+`examine` compares the completions that clients saw acknowledged with the rows, stored state and audit log. It uses
+plain SQL and the interpreter's stored state, never the code that wrote them.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _MOST_TOLD = 5
 
 @dataclass(slots=True)
 class Verdict:
-    """How often each thing was found that must never be."""
+    """The number of violations of each kind."""
 
     acknowledged_but_lost: int = 0
     acknowledged_twice: int = 0
@@ -42,17 +42,17 @@ class Verdict:
 
     @property
     def violations(self) -> int:
-        """How much was found in all."""
+        """The total number of violations."""
         return sum(self.counters.values())
 
     def faults(self) -> list[str]:
-        """Say what was found, in words."""
-        found = [f"{name.replace('_', ' ')}: {count}" for name, count in self.counters.items() if count]
-        return [*found, *self.details[:_MOST_TOLD]] if found else []
+        """Describe the violations."""
+        messages = [f"{name.replace('_', ' ')}: {count}" for name, count in self.counters.items() if count]
+        return [*messages, *self.details[:_MOST_TOLD]] if messages else []
 
 
 def examine(engine: ProcessEngine, acknowledged: Iterable[str], *, incidents_expected: bool = False) -> Verdict:
-    """Let the engine come to rest, then count.
+    """Run the remaining jobs, then count the violations.
 
     Args:
         engine: An engine on the database, with a process of its own; nobody else may work on it now.
@@ -77,12 +77,14 @@ def examine(engine: ProcessEngine, acknowledged: Iterable[str], *, incidents_exp
             verdict.details += [f"incident {row.code}: {row.message}" for row in rows]
     report = engine.verify_audit()
     verdict.broken_chains = len(report.findings)
-    verdict.details += [f"chain {found.instance_id}, line {found.seq}: {found.reason}" for found in report.findings]
+    verdict.details += [
+        f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}" for finding in report.findings
+    ]
     return verdict
 
 
 def _settle(engine: ProcessEngine) -> dt.datetime:
-    """Do what was left over; return the moment up to which nothing that is due may remain."""
+    """Run the remaining jobs, and return the time before which no job may still be due."""
     for _ in range(3):
         rested = SystemClock().now()
         if engine.run_due() == 0:
@@ -93,7 +95,7 @@ def _settle(engine: ProcessEngine) -> dt.datetime:
 def jobs_left(connection: Connection, moment: dt.datetime) -> list[tuple[int, str]]:
     """Return the jobs that were due at a moment and that nobody has run, by id and kind.
 
-    What becomes due while the oracle reads is none of them: a step that the last of the work has opened has a timer of 50 ms.
+    Jobs that become due later are excluded, since the last task opened may have a 50 ms timer.
     """
     late = text(
         "SELECT id, kind FROM bpm_job WHERE state = 'waiting' AND NOT held AND kind <> 'external' AND due_at < :at"
@@ -102,15 +104,15 @@ def jobs_left(connection: Connection, moment: dt.datetime) -> list[tuple[int, st
     return [(row.id, row.kind) for row in rows]
 
 
-def _compare_with_what_people_were_told(connection: Connection, told: Counter[str], verdict: Verdict) -> None:
+def _compare_with_what_people_were_told(connection: Connection, acknowledged: Counter[str], verdict: Verdict) -> None:
     states = {str(row.id): row.state for row in connection.execute(text("SELECT id, state FROM bpm_task"))}
     audited: Counter[str] = Counter()
     for (details,) in connection.execute(text("SELECT details FROM bpm_history WHERE kind = 'task_completed'")):
         audited[str(json.loads(details)["task"])] += 1
     done = {task for task, state in states.items() if state == "completed"}
     groups = {
-        "acknowledged_but_lost": {task for task in told if task not in done or task not in audited},
-        "acknowledged_twice": {task for task, times in told.items() if times > 1},
+        "acknowledged_but_lost": {task for task in acknowledged if task not in done or task not in audited},
+        "acknowledged_twice": {task for task, times in acknowledged.items() if times > 1},
         "two_audit_rows": {task for task, times in audited.items() if times > 1},
         "done_without_audit": done - audited.keys(),
         "audit_without_done": audited.keys() - done,
@@ -122,7 +124,7 @@ def _compare_with_what_people_were_told(connection: Connection, told: Counter[st
 
 
 def _find_stuck(connection: Connection, rested: dt.datetime, verdict: Verdict) -> None:
-    """A run that is active waits for a person, a moment, work, a message, a child, or for its repair."""
+    """Count active instances that wait for nothing, and due jobs that were never run."""
     waits = (
         "SELECT instance_id FROM bpm_task WHERE state IN ('created', 'assigned')",
         "SELECT instance_id FROM bpm_job WHERE state IN ('waiting', 'locked', 'failed') AND instance_id IS NOT NULL",
@@ -132,7 +134,7 @@ def _find_stuck(connection: Connection, rested: dt.datetime, verdict: Verdict) -
     )
     idle = f"SELECT id FROM bpm_process_instance WHERE state = 'active' AND id NOT IN ({' UNION '.join(waits)})"
     runs = [tuple(row) for row in connection.execute(text(idle))]
-    for what, found in (("idle run", runs), ("job that nobody runs", jobs_left(connection, rested))):
-        verdict.stuck += len(found)
-        if found:
-            verdict.details.append(f"{what}: {found[:_MOST_TOLD]}")
+    for label, stuck_rows in (("idle run", runs), ("job that nobody runs", jobs_left(connection, rested))):
+        verdict.stuck += len(stuck_rows)
+        if stuck_rows:
+            verdict.details.append(f"{label}: {stuck_rows[:_MOST_TOLD]}")

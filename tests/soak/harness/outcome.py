@@ -1,4 +1,4 @@
-"""What a reliability plan found: how much it did, its figure, and what does not hold."""
+"""The result of a soak test: its size, its measurement and its faults."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ Tell = Callable[[float, float], None]  # how much is done, of how much
 
 
 def silent(_done: float, _total: float) -> None:
-    """Tell nobody."""
+    """Ignore a progress report."""
 
 
 @dataclass(slots=True)
 class Outcome:
-    """The result of one run of one plan; no faults, no problem."""
+    """The result of one soak test. It passed if `faults` is empty."""
 
     size: str
     figure: str

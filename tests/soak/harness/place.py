@@ -1,4 +1,4 @@
-"""Where a plan runs: a folder, and databases of both kinds that know the country and its people."""
+"""The folder and the prepared SQLite and PostgreSQL databases of a soak test."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ STORES: Final = ("sqlite", "postgresql")
 
 
 class Place:
-    """A folder and a server; databases are made ready once and copied."""
+    """A folder and a PostgreSQL server in which a soak test creates its databases."""
 
     def __init__(self, folder: Path, postgres: Postgres, *, has_template: bool = False) -> None:
         self.folder = folder
@@ -56,7 +56,7 @@ class Place:
         return home
 
     def close(self) -> None:
-        """Give the databases on the server back."""
+        """Drop the PostgreSQL databases that were created."""
         for url in self._made:
             self.postgres.drop(url)
         self._made.clear()

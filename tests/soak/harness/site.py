@@ -60,7 +60,7 @@ class Site:
         self.stop()
 
     def serve(self, *, listener: socket.socket | None = None) -> None:
-        """Start the pages; `answers` tells when they are there. A socket that listens already is handed over."""
+        """Start the web server without waiting for it. It inherits `listener` if one is given."""
         more = () if listener is None else ("--socket", str(listener.fileno()))
         self._serve = self._start("serve", *more, hands_over=() if listener is None else (listener.fileno(),))
 
@@ -72,15 +72,20 @@ class Site:
         """Run another command of the product in this installation."""
         return subprocess.run(
             [sys.executable, "-m", "web.cli", *command],
-            env=self.environment, cwd=ROOT, capture_output=True, text=True, check=False, timeout=600,
-        )  # fmt: skip
+            env=self.environment,
+            cwd=ROOT,
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=600,
+        )
 
     def wait_until_it_answers(self) -> None:
-        """Wait for the pages."""
+        """Wait until the web server responds."""
         wait_for(self.answers, f"the pages of {self.home}")
 
     def answers(self) -> bool:
-        """Tell whether the pages answer.
+        """Return whether the web server responds.
 
         Raises:
             AssertionError: What serves them has ended.
@@ -101,7 +106,7 @@ class Site:
 
     @property
     def server(self) -> subprocess.Popen[bytes]:
-        """The process that watches over those that serve."""
+        """The supervisor of the web processes."""
         assert self._serve is not None
         return self._serve
 
@@ -129,18 +134,18 @@ class Site:
         self.server.wait()
 
     def terminate(self) -> float:
-        """Ask the pages to stop and return how many seconds they took."""
+        """Send SIGTERM to the web server, and return the seconds that it took to stop."""
         began = time.monotonic()
         self.server.send_signal(signal.SIGTERM)
         self.server.wait(_PATIENCE)
         return time.monotonic() - began
 
     def log(self) -> str:
-        """Return what the processes have written."""
+        """Return the logs of all processes."""
         return "".join(path.read_text(errors="replace") for path in sorted(self.home.glob("*.log")))
 
     def complaints(self) -> list[str]:
-        """Return what only a fault of the product writes: requests that ended in a 500, duties that failed."""
+        """Return the log entries that indicate a bug: failed requests, failed jobs and tracebacks."""
         signs = ('"request_failed"', '"duty_failed"', '"job_failure_not_recorded"')
         lines = self.log().splitlines()
         return [
@@ -155,7 +160,7 @@ class Site:
             process.rlimit(psutil.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
 
     def stop(self) -> None:
-        """End every process: politely, then not; hang up for everybody."""
+        """Close all browsers and terminate all processes. Kill any that takes over 20 seconds."""
         for window in self._windows:
             window.close()
         parts = [part for part in (self._serve, *self.workers) if part is not None]
@@ -176,8 +181,12 @@ class Site:
         with (self.home / f"{command[0]}.log").open("ab") as log:
             part = subprocess.Popen(
                 [sys.executable, "-m", *module, *command],
-                env=self.environment, cwd=ROOT, stdout=log, stderr=log, pass_fds=hands_over,
-            )  # fmt: skip
+                env=self.environment,
+                cwd=ROOT,
+                stdout=log,
+                stderr=log,
+                pass_fds=hands_over,
+            )
         if self._largest_file:
             limits = (self._largest_file, resource.RLIM_INFINITY)
             psutil.Process(part.pid).rlimit(psutil.RLIMIT_FSIZE, limits)
@@ -206,7 +215,7 @@ def wait_for(condition: object, what: str, seconds: float = _PATIENCE) -> float:
 
 @contextmanager
 def suppress_gone() -> Iterator[None]:
-    """A process that has gone meanwhile is as dead as wanted."""
+    """Ignore the error for a process that has already exited."""
     try:
         yield
     except psutil.NoSuchProcess:

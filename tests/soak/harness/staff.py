@@ -1,4 +1,4 @@
-"""The people of a plan's installation: an office of planners with passwords, a governor, an administrator."""
+"""The users of a soak test: planners, a governor and an administrator."""
 
 from __future__ import annotations
 

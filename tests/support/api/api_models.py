@@ -56,10 +56,10 @@ def files() -> dict[str, bytes]:
         "intake": process("intake").start(message="arrived").end(),
         "double": process(THAI_ID, version_tag="first").start().script("double", "=amount * 2", "twice").end(),
     }
-    found = {"review.form": json.dumps(FORM).encode(), "size.dmn": _DECISION}
+    resources = {"review.form": json.dumps(FORM).encode(), "size.dmn": _DECISION}
     for name, builder in processes.items():
-        found |= bundle(builder, name=f"{name}.bpmn")
-    return found
+        resources |= bundle(builder, name=f"{name}.bpmn")
+    return resources
 
 
 def upload(client: FlaskClient, resources: Mapping[str, bytes], **fields: str) -> Any:

@@ -50,10 +50,14 @@ def funded_year(uow, unit="TH-52", fiscal_year=2568, *, rows=None, owner="", sta
     rows = rows or project_rows(owner)
     year = open_year(uow, unit, fiscal_year, rows)
     stored = activities_of(uow.session, year.id)
-    results = {uid: (Outcome.Y2 if uid in standby else Outcome.Y1, one.requested) for uid, one in stored.items()}
+    results = {
+        uid: (Outcome.Y2 if uid in standby else Outcome.Y1, activity.requested) for uid, activity in stored.items()
+    }
     set_screening(uow, year.id, results, on=DAY)
-    funded = [one for uid, one in stored.items() if uid not in standby]
-    lines = [NewLine(one.name, one.requested, shares={one.id: one.requested}) for one in funded]
+    funded = [activity for uid, activity in stored.items() if uid not in standby]
+    lines = [
+        NewLine(activity.name, activity.requested, shares={activity.id: activity.requested}) for activity in funded
+    ]
     act_id = record_statement(uow, year.id, NewStatement(StatementKind.ACT, DAY, lines)).statement.id if act else None
     projects = {row.uid: stored[row.activities[0].uid].project_id for row in rows}
-    return Year(year.id, projects, {uid: one.id for uid, one in stored.items()}, act_id)
+    return Year(year.id, projects, {uid: activity.id for uid, activity in stored.items()}, act_id)

@@ -52,7 +52,11 @@ def upload(office, rows, year=2569):
 
 def submit(office, url, *ticked, choice=None):
     forms = html.fromstring(office.client.get(url).text).forms
-    form = next(one for one in forms if "/sheets/" in (one.action or "") or (one.action or "").endswith("undo"))
+    form = next(
+        candidate
+        for candidate in forms
+        if "/sheets/" in (candidate.action or "") or (candidate.action or "").endswith("undo")
+    )
     values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
     values |= {key: choice for key in values if choice and key.startswith("row:")}
     return office.client.post(form.action, values).status_code

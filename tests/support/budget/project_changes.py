@@ -74,5 +74,7 @@ class ChangeOffice(ActionOffice):
         """Return the amounts other than zero by activity uid, with the free funds under None."""
         with self.engine.reading() as read:
             position = position_of(read.session, self.year_id)
-            ids = {uid: one.id for uid, one in activities_of(read.session, self.year_id).items()} | {None: None}
+            ids = {uid: activity.id for uid, activity in activities_of(read.session, self.year_id).items()} | {
+                None: None
+            }
             return {uid: amount for uid, key in ids.items() if (amount := getattr(position.of(key), name))}

@@ -26,8 +26,8 @@ def publish_effect(product, opinions=(), *others, **effect):
     """Accept a topic with an effect and publish the round with edition 2; returns the topic's id."""
     group = grouped(product, "ฝาย", opinions or said(product, "ขอเพิ่มงบฝาย"), "accepted", "ปรับให้แล้ว")
     with at_work(product) as (uow, round_):
-        for one in (*others, effect):
-            name_effect(uow, round_, Effect(group_id=group, **one))
+        for effect_fields in (*others, effect):
+            name_effect(uow, round_, Effect(group_id=group, **effect_fields))
     product.clock.advance(days=11)
     product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
     product.act(LAMPANG, "answer")

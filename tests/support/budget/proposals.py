@@ -44,7 +44,12 @@ def register_plan(office, issue="เกษตรมูลค่าสูง", su
     frame = Frame(plan="", unit=office.unit, level="province", first_year=2028, last_year=2032, fiscal_year=2028)
     report = ListReport("projects", "list.xlsx", "0" * 64, 1, ())
     command = RegisterPlan(
-        unit=office.unit, period=Period(2571, 2575), approved_on=ago(30), letter="นร 1112/9", scan=office.file(),
-        lists=Lists((report,), file_of_items(frame, items).decode()), supersedes=supersedes,
-    )  # fmt: skip
+        unit=office.unit,
+        period=Period(2571, 2575),
+        approved_on=ago(30),
+        letter="นร 1112/9",
+        scan=office.file(),
+        lists=Lists((report,), file_of_items(frame, items).decode()),
+        supersedes=supersedes,
+    )
     office.confirm(office.submit(command, by="admin"), by="planner")

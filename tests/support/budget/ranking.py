@@ -64,14 +64,19 @@ def submit_cycle(office, counts):
         for document in uow.session.scalars(select(Document).filter_by(cycle_id=cycle_id)).all():
             rows = [
                 ProjectRow(
-                    f"p{rank}", f"โครงการพัฒนาแหล่งน้ำ ({rank})", [ActivityRow(f"{one}{rank}", one, MILLION) for one in "ab"],
-                    rank=rank, part=1 if rank == 1 else 2, owner=f"{document.unit}-A{rank}", owner_name=OFFICE,
+                    f"p{rank}",
+                    f"โครงการพัฒนาแหล่งน้ำ ({rank})",
+                    [ActivityRow(f"{letter}{rank}", letter, MILLION) for letter in "ab"],
+                    rank=rank,
+                    part=1 if rank == 1 else 2,
+                    owner=f"{document.unit}-A{rank}",
+                    owner_name=OFFICE,
                 )
                 for rank in range(1, counts[document.unit] + 1)
-            ]  # fmt: skip
+            ]
             year = open_year(uow, document.unit, 2572, rows)
             year.document_id = document.id
             uow.session.flush()
-            screened = {one.uid: results[row.rank % 4] for row in rows for one in row.activities}
+            screened = {activity.uid: results[row.rank % 4] for row in rows for activity in row.activities}
             set_screening(uow, year.id, screened, on=uow.now.date())
     return f"/action-plans/cycles/{cycle_id}/projects"

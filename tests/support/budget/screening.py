@@ -47,9 +47,13 @@ def screened(office):
     """Return each activity's outcome and satang, after checking that the budget year agrees."""
     with office.engine.reading() as read:
         results = results_of(read.session, read.session.get_one(Document, office.document_id))
-    found = {uid: (one.outcome, one.satang) for uid, one in results.items()}
-    assert found == {one.uid: (one.outcome, one.supported) for one in office.rows(YearActivity) if one.outcome}
-    return found
+    outcomes = {uid: (result.outcome, result.satang) for uid, result in results.items()}
+    assert outcomes == {
+        activity.uid: (activity.outcome, activity.supported)
+        for activity in office.rows(YearActivity)
+        if activity.outcome
+    }
+    return outcomes
 
 
 def plan_with_preview(uow, year, unit):

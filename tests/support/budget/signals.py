@@ -58,8 +58,8 @@ class SignalOffice(ActionOffice):
         """Run the jobs that are due, and return a rule's signal if there is one."""
         self.engine.run_due()
         with self.engine.reading() as read:
-            found = open_signals(read.session, [self.year.id], list(State))[self.year.id]
-            return next((one for one in found if one.rule == rule), None)
+            signals = open_signals(read.session, [self.year.id], list(State))[self.year.id]
+            return next((signal for signal in signals if signal.rule == rule), None)
 
     def action_tasks(self):
-        return {one.candidate_groups[0].split("@")[0]: one for one in self.engine.tasks(process_id="warning-action")}
+        return {task.candidate_groups[0].split("@")[0]: task for task in self.engine.tasks(process_id="warning-action")}

@@ -88,7 +88,11 @@ def register_indicators(office, *more, **fields):
     frame = Frame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
     lists = Lists((ListReport("indicators", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())
     command = RegisterPlan(
-        unit=office.unit, period=Period(2566, 2570), approved_on=ago(1400), letter="นร 1112/9", scan=office.file(),
+        unit=office.unit,
+        period=Period(2566, 2570),
+        approved_on=ago(1400),
+        letter="นร 1112/9",
+        scan=office.file(),
         lists=lists,
-    )  # fmt: skip
+    )
     office.confirm(office.submit(command, by="admin"), by="planner")

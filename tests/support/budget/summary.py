@@ -53,7 +53,9 @@ def crowded_year(office, name=LONG):
     bodies = [
         Indicator(name=f"{name}{n}", unit="บาท", direction="up" if n else "down", values=values) for n in range(3)
     ]
-    register_indicators(office, *(Item(uid=f"i{n}", parent="issue", body=one) for n, one in enumerate(bodies)))
+    register_indicators(
+        office, *(Item(uid=f"i{n}", parent="issue", body=indicator) for n, indicator in enumerate(bodies))
+    )
     rows = [
         ProjectRow(f"p{n}", f"{name}{n}", [ActivityRow(f"a{n}", f"งาน {n}", 5 * MILLION)], owner_name=name)
         for n in range(40)
@@ -77,7 +79,7 @@ def crowded_year(office, name=LONG):
 
 def _publish_promises(uow, unit, topic, uids):
     def add(model, **values):
-        texts = (one.name for one in model.__table__.c if one.type.python_type is str and not one.nullable)
+        texts = (column.name for column in model.__table__.c if column.type.python_type is str and not column.nullable)
         blank = {name: "" for name in texts if model.__table__.c[name].server_default is None}
         uow.session.add(row := model(**blank | values))
         uow.session.flush()
@@ -85,8 +87,10 @@ def _publish_promises(uow, unit, topic, uids):
 
     year = fiscal_year(day_of(uow.now))
     plan = plans_in_force(uow.session, [unit], year)[unit]
-    held = add(Consultation, document_id=plan.id, round=1, opened_at=uow.now, published_at=uow.now)
+    consultation_id = add(Consultation, document_id=plan.id, round=1, opened_at=uow.now, published_at=uow.now)
     for uid in uids:
-        group = add(OpinionGroup, consultation_id=held, topic=topic, disposition="accepted", reason="บรรจุในแผนแล้ว")
-        add(Opinion, consultation_id=held, group_id=group, given_at=uow.now)
+        group = add(
+            OpinionGroup, consultation_id=consultation_id, topic=topic, disposition="accepted", reason="บรรจุในแผนแล้ว"
+        )
+        add(Opinion, consultation_id=consultation_id, group_id=group, given_at=uow.now)
         add(Effect, group_id=group, kind="project", uid=uid, year=year - 543)

@@ -29,8 +29,8 @@ def line_of(*values, **options):
 
 def district_map(province):
     areas = (
-        Area(one.code, one.name_th.removeprefix("ที่ว่าการ"), Decimal(index * 37 % 101), highlighted=not index)
-        for index, one in enumerate(districts_of(province))
+        Area(district.code, district.name_th.removeprefix("ที่ว่าการ"), Decimal(index * 37 % 101), highlighted=not index)
+        for index, district in enumerate(districts_of(province))
     )
     return AreaMap(province, tuple(areas), "แห่ง", province)
 
@@ -51,12 +51,12 @@ def samples():
     country = tuple(
         Area(
             code,
-            one.name_th,
+            province.name_th,
             Decimal(chance.randrange(1_500_000, 4_500_000)) / 100,
             code == "TH-83",
             url=f"/data?series={chance.getrandbits(128):x}",
         )
-        for code, one in provinces().items()
+        for code, province in provinces().items()
     )
     several = (
         Line(f"จังหวัด {n}", yearly(*(20_000 + n * 2500 + chance.randrange(5000) for _ in range(8)))) for n in range(6)
@@ -102,7 +102,7 @@ def line_runs(svg, name):
 def map_classes(page):
     """Return the legend text that looks like each area of a map, or None for an area without a pattern."""
     root = html.fromstring(page)
-    looks = {f"url(#{one.get('id')})": tuple(map(html.tostring, one)) for one in root.iter("pattern")}
+    looks = {f"url(#{pattern.get('id')})": tuple(map(html.tostring, pattern)) for pattern in root.iter("pattern")}
     legend = {
         looks[entry.xpath("svg/rect/@fill")[0]]: entry.text_content() for entry in root.xpath("//li[svg/pattern]")
     }

@@ -1,4 +1,4 @@
-"""A country on a filled database, which tells how each statement of the product is carried out."""
+"""Runs the product on a national-scale database and collects the query plans of its SQL statements."""
 
 from __future__ import annotations
 
@@ -27,10 +27,18 @@ ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer 
 NOW = "2026-11-24T02:30:00+00:00"
 PLANNER, MINISTRY, ADMIN = "province_strategy@TH-52", "nesdc@TH", "system_admin@TH"
 BIG = {
-    "bpm_task", "mine", "named", "bpm_task_candidate", "bpm_history", "bpm_process_instance", "bpm_job", "plan_step",
-    "clock_clock", "note_notification",
-}  # fmt: skip
-# Along a partial index: what is open, due or failed, up to the limit of a list; the sums of a board over what is open.
+    "bpm_task",
+    "mine",
+    "named",
+    "bpm_task_candidate",
+    "bpm_history",
+    "bpm_process_instance",
+    "bpm_job",
+    "plan_step",
+    "clock_clock",
+    "note_notification",
+}
+# Allowed scans, which use a partial index over open, due or failed rows.
 WALKS = re.compile(
     r"SCAN (?:(?:bpm_task|named) USING (?:COVERING )?INDEX ix_bpm_task_(?:open_|named)|bpm_job USING INDEX ix_bpm_job_(?:due|troubled)"
     r"|clock_clock USING (?:COVERING )?INDEX ix_clock_clock_open)"
@@ -41,7 +49,7 @@ WAITING_TIMERS = """
     SELECT 'timer', 'waiting', {no}, t.created_at, coalesce(t.due_at, t.created_at), 3, 0
     FROM bpm_task t WHERE t.state <> 'completed' AND t.due_at > '2026-12-01'"""
 
-# Workers have kept up until today: no message of a ladder is owed, and only the planners of Lampang are new.
+# Simulate workers that are up to date: no reminder is due, and only Lampang's planners are new.
 KEPT_UP = (
     f"UPDATE clock_clock SET next_rung = NULL, next_at = NULL WHERE next_at <= '{NOW}'",
     f"UPDATE org_holding SET welcomed_at = valid_from WHERE position <> '{PLANNER}'",
@@ -49,7 +57,7 @@ KEPT_UP = (
 
 
 class Country:
-    """The product on a filled database, and the plans of what it asks."""
+    """The product on a filled database, with methods that record and explain its queries."""
 
     def __init__(self, url: str, folder: Path) -> None:
         self.clock = ManualClock(NOW)
@@ -66,12 +74,12 @@ class Country:
         self.app = create_app(settings, engine=self.engine, people=OrganizationDirectory())
 
     def _settle(self) -> None:
-        """Do at once what autovacuum does in time, and say what disks cost that do not turn."""
+        """Vacuum and analyse the database, and set the planner's page cost for SSDs."""
         with self.database.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
             connection.execute(text("VACUUM ANALYZE"))
             name = self.database.url.database
             connection.execute(text(f'ALTER DATABASE "{name}" SET random_page_cost = 1.1'))
-        self.engine._database.connections._close_free()  # connections of before do not know
+        self.engine._database.connections._close_free()  # existing connections lack the new setting
         self.database.dispose()
 
     @property
@@ -89,7 +97,7 @@ class Country:
         return client
 
     def plans_of(self, act: Callable[[], object]) -> list[str]:
-        """Do something; return how each statement of it is carried out."""
+        """Call `act`, and return the query plan of each statement that it sends."""
         with self.recorded() as statements:
             answer = act()
         assert getattr(answer, "status_code", 200) < 500, "a page that fails half way has not sent its statements"
@@ -97,7 +105,7 @@ class Country:
         return self.explained(statements)
 
     def explained(self, statements: list[tuple[str, Any]], setting: str = "") -> list[str]:
-        """Return how each statement is carried out, by PostgreSQL under a setting that ends with the question."""
+        """Return the query plans of statements. On PostgreSQL, `setting` applies to this transaction only."""
         with self.database.connect() as connection:
             if setting and self.is_postgresql:
                 connection.execute(text(f"SET LOCAL {setting}"))
@@ -105,15 +113,15 @@ class Country:
 
     @contextmanager
     def recorded(self) -> Iterator[list[tuple[str, Any]]]:
-        found: list[tuple[str, Any]] = []
+        statements: list[tuple[str, Any]] = []
 
         def note(_c: Any, _cursor: Any, sql: str, values: Any, _context: Any, many: bool) -> None:
             if sql.lstrip().upper().startswith(("SELECT", "UPDATE", "DELETE", "WITH")):
-                found.append((sql, values[0] if many else values))
+                statements.append((sql, values[0] if many else values))
 
         event.listen(self.database, "before_cursor_execute", note)
         try:
-            yield found
+            yield statements
         finally:
             event.remove(self.database, "before_cursor_execute", note)
 

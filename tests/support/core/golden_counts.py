@@ -1,7 +1,7 @@
-"""Writes the golden table of counting: `python -m tests.support.core.golden_counts` counts every case on the wall calendar.
+"""Writes the table of expected due dates: `python -m tests.support.core.golden_counts`.
 
-The product's own counting has no part in it; what is counted across are the shipped days off. Lines whose last column
-says a section of the law were worked out by hand from its words.
+It uses the reference calendar and the shipped holidays, not the product's counting. Rows that cite a section of the law
+were calculated by hand.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ BY_HAND = (
 
 
 def cases() -> Iterator[Case]:
-    """Yield what is counted: around everything at which counting goes wrong."""
+    """Yield the periods to count, around the dates where mistakes are likely."""
     for year in range(2017, 2032):
         eve = dt.date(year, 12, 28)
         yield from ((eve, number, unit, "TH", "year end") for number in (1, 3, 10) for unit in ("working", "calendar"))
@@ -90,7 +90,7 @@ def cases() -> Iterator[Case]:
 
 
 def write() -> int:
-    """Count them all on the wall calendar and write the table; returns how many."""
+    """Write the table using the reference calendar, and return the number of rows."""
     off = shipped_holidays()
     rows: list[tuple[object, ...]] = list(BY_HAND)
     for start, number, unit, area, about in cases():

@@ -1,4 +1,4 @@
-"""Counts periods day by day, as one would on a wall calendar: slow, plain, and by nothing that the product uses.
+"""A reference implementation that counts periods day by day and shares no code with the product.
 
 The rules as the law has them. Civil and Commercial Code s. 193/3: the first day does not count. S. 193/5: months and
 years are those of the calendar; the period ends on the day before the one that corresponds to its beginning, and on
@@ -15,12 +15,12 @@ SATURDAY, SUNDAY = 5, 6
 
 
 def slow_is_working(day: dt.date, closed: Collection[dt.date]) -> bool:
-    """Look at the wall: no weekend, no day in red."""
+    """Return whether a day is neither on a weekend nor a holiday."""
     return day.weekday() not in (SATURDAY, SUNDAY) and day not in closed
 
 
 def slow_count(start: dt.date, number: int, unit: str, closed: Collection[dt.date]) -> tuple[dt.date, list[dt.date]]:
-    """Count with a finger on the calendar; return the last day and the days off that were passed over."""
+    """Count a period day by day, and return its last day and the skipped non-working days."""
     step = DAY if number >= 0 else -DAY
     skipped: list[dt.date] = []
     if unit in {"months", "years"}:
@@ -41,7 +41,7 @@ def slow_count(start: dt.date, number: int, unit: str, closed: Collection[dt.dat
 
 
 def slow_months(start: dt.date, months: int) -> dt.date:
-    """Turn the pages one by one until the day that corresponds to the beginning, or the end of its page."""
+    """Return the last day of a period of months that begins the day after `start`."""
     begins = day = start + DAY
     turned = 0
     while True:

@@ -1,4 +1,4 @@
-"""Climbs a ladder as one would with a wall calendar and a list: slow, plain, and by nothing that the product uses."""
+"""A simple reference implementation of escalation that shares no code with the product."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ OFFICES_OPEN = dt.time(8, 30)
 NIGHT = dt.time(20)
 
 Stands = Callable[[int], dt.datetime]
-"""Tells when a rung stands: so many working days from the due day."""
+"""Returns the time of an escalation level, given its working days from the due date."""
 
 
 @dataclass
 class SlowClock:
-    """A due date as somebody keeps it on paper."""
+    """A deadline and the last escalation level that it reached (`climbed`)."""
 
     task: str
     due: dt.datetime
     since: dt.datetime
-    """When it got this due date and ladder: of what lay behind it then, only the newest rung speaks."""
+    """When the due date and policy were set. Of the levels already past then, only the latest is sent."""
     climbed: int | None = None
     look: dt.datetime | None = None
-    """When something is to be said next, or to be looked at."""
+    """When the deadline is next checked."""
 
     def next(self, rungs: Iterable[int], stands: Stands) -> tuple[int, dt.datetime] | None:
-        """Return the rung that speaks next, and when."""
+        """Return the next escalation level and its time."""
         planned = [(day, stands(day)) for day in sorted(rungs) if self.climbed is None or day > self.climbed]
         behind = [day for day, at in planned if at <= self.since]
         if behind:
@@ -38,7 +38,7 @@ class SlowClock:
 
 
 def slow_rung(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.datetime:
-    """Return when a rung stands: at half past eight of a working day, counted with a finger on the calendar."""
+    """Return the time of an escalation level: 08:30, `days` working days from the due date."""
     day = due
     while not slow_is_working(day, closed):
         day -= DAY
@@ -51,8 +51,8 @@ def slow_rung(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.dateti
 
 def slow_morning(now: dt.datetime, closed: Collection[dt.date]) -> dt.datetime:
     """Return when a reminder that has come by now may ring: at once by day, else when the offices open next."""
-    here = now.astimezone(THAILAND)
-    day = here.date() + DAY if here.time() >= NIGHT else here.date()
+    local_now = now.astimezone(THAILAND)
+    day = local_now.date() + DAY if local_now.time() >= NIGHT else local_now.date()
     while not slow_is_working(day, closed):
         day += DAY
     return max(now, dt.datetime.combine(day, OFFICES_OPEN, THAILAND).astimezone(dt.UTC))

@@ -1,4 +1,4 @@
-"""A small case on the calendar, told as JSON: run under several time zones of the machine, it must say the same."""
+"""Prints the results of a calendar scenario as JSON. They must be the same in every system time zone."""
 
 from __future__ import annotations
 

@@ -90,8 +90,8 @@ class Builder(Outline):
         """A user task."""
         node = Node(key, "userTask", {"name": name} if name else {})
         node.extensions.append("<zeebe:userTask/>")
-        who = {"assignee": assignee, "candidateGroups": groups, "candidateUsers": users}
-        node.extensions += tag_of("assignmentDefinition", who)
+        assignment = {"assignee": assignee, "candidateGroups": groups, "candidateUsers": users}
+        node.extensions += tag_of("assignmentDefinition", assignment)
         node.extensions += tag_of("taskSchedule", {"dueDate": due})
         node.extensions += tag_of("priorityDefinition", {"priority": priority})
         node.extensions += tag_of("formDefinition", {"formId": form})
@@ -157,7 +157,7 @@ class Builder(Outline):
         return self._place(node)
 
     def send(self, key: str, *, message: str, key_: str) -> Builder:
-        """A message thrown to whoever waits for it."""
+        """An intermediate event that throws a message."""
         return self.throw(key, message=message, key_=key_)
 
     def receive(self, key: str, *, message: str, key_: str | None = None, starts: bool = False) -> Builder:

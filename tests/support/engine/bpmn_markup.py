@@ -6,10 +6,10 @@ from xml.sax.saxutils import escape, quoteattr
 
 
 def tag_of(name: str, attributes: dict[str, str | None]) -> list[str]:
-    given = {key: value for key, value in attributes.items() if value is not None}
-    if not given:
+    set_attributes = {key: value for key, value in attributes.items() if value is not None}
+    if not set_attributes:
         return []
-    return [f"<zeebe:{name} {' '.join(f'{key}={quoteattr(value)}' for key, value in given.items())}/>"]
+    return [f"<zeebe:{name} {' '.join(f'{key}={quoteattr(value)}' for key, value in set_attributes.items())}/>"]
 
 
 def mapping(inputs: dict[str, str] | None, outputs: dict[str, str] | None) -> list[str]:

@@ -30,7 +30,7 @@ class Node:
 
 
 class Outline:
-    """What a process or sub-process holds, in the order in which it was drawn."""
+    """The nodes and flows of a process or sub-process, in the order in which they were added."""
 
     def __init__(self, key: str, name: str | None = None, root: Outline | None = None) -> None:
         self.key = key
@@ -66,7 +66,7 @@ class Outline:
         return self
 
     def apart(self) -> Self:
-        """The next node stands beside the flow."""
+        """Leave the next node unconnected."""
         self._cursor = None
         return self
 
@@ -93,12 +93,12 @@ class Outline:
     def content(self) -> str:
         """Return the nodes and flows."""
         associations = "".join(
-            f'<bpmn:association id="{one}_with_{other}" sourceRef="{one}" targetRef="{other}"/>'
-            for one, other in self._associations
+            f'<bpmn:association id="{source}_with_{target}" sourceRef="{source}" targetRef="{target}"/>'
+            for source, target in self._associations
         )
         nodes = "".join(map(self._write_node, self._nodes.values()))
-        held = "".join(self._held)
-        return held + nodes + "".join(flow(*line) for line in self._flows) + associations
+        raw_elements = "".join(self._held)
+        return raw_elements + nodes + "".join(flow(*line) for line in self._flows) + associations
 
     def write(self) -> str:
         """Return the process element."""

@@ -1,4 +1,4 @@
-"""Two processes that exchange messages, told apart by the standard's correlation keys."""
+"""Two processes that exchange messages using standard BPMN correlation keys."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ KEY = '<correlationKey id="key" name="orders"><correlationPropertyRef>order</cor
 
 
 def carrying(name: str) -> str:
-    """Return what hands one variable over with a message."""
+    """Return the XML that sends one variable with a message."""
     inputs = f'<dataInput id="{name}_in" name="{name}"/><inputSet><dataInputRefs>{name}_in</dataInputRefs></inputSet><outputSet/>'
     association = f"<sourceRef>{name}_held</sourceRef><targetRef>{name}_in</targetRef>"
     return f"<ioSpecification>{inputs}</ioSpecification><dataInputAssociation>{association}</dataInputAssociation>"

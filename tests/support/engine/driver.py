@@ -1,4 +1,4 @@
-"""Drives an engine in tests: a settable clock, one line for what tests do often."""
+"""Wraps an engine with a manual clock and shortcuts for common test steps."""
 
 from __future__ import annotations
 
@@ -73,9 +73,9 @@ class Driver:
 
     def task(self, element: str, instance: Instance | str | None = None) -> Task:
         """Return the one open task of an element."""
-        found = [task for task in self._tasks(instance) if task.element_id == element]
-        assert len(found) == 1, f"{len(found)} open tasks of {element!r}, open are {self.open(instance)}"
-        return found[0]
+        tasks = [task for task in self._tasks(instance) if task.element_id == element]
+        assert len(tasks) == 1, f"{len(tasks)} open tasks of {element!r}, open are {self.open(instance)}"
+        return tasks[0]
 
     def complete(
         self,

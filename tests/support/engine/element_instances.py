@@ -1,4 +1,4 @@
-"""Import this fixture into a module, so that `soundness.look` also checks its element instances."""
+"""Import this fixture into a module, so that the invariant checks also cover its element instances."""
 
 import pytest
 

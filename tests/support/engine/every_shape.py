@@ -1,4 +1,4 @@
-"""One diagram with every kind of step that the engine runs, for what has to be looked at at each."""
+"""A diagram that contains every kind of element that the engine runs."""
 
 from __future__ import annotations
 
@@ -10,10 +10,27 @@ _NAMESPACES: Final = (
     ' xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC"'
 )
 _STEPS: Final = (
-    "task", "userTask", "serviceTask", "sendTask", "receiveTask", "scriptTask", "manualTask", "businessRuleTask",
-    "callActivity", "subProcess", "adHocSubProcess", "transaction", "exclusiveGateway", "parallelGateway",
-    "inclusiveGateway", "eventBasedGateway", "complexGateway", "startEvent", "endEvent", "intermediateThrowEvent",
-)  # fmt: skip
+    "task",
+    "userTask",
+    "serviceTask",
+    "sendTask",
+    "receiveTask",
+    "scriptTask",
+    "manualTask",
+    "businessRuleTask",
+    "callActivity",
+    "subProcess",
+    "adHocSubProcess",
+    "transaction",
+    "exclusiveGateway",
+    "parallelGateway",
+    "inclusiveGateway",
+    "eventBasedGateway",
+    "complexGateway",
+    "startEvent",
+    "endEvent",
+    "intermediateThrowEvent",
+)
 _EVENTS: Final = {
     "startEvent": ("message", "timer", "signal", "conditional"),
     "intermediateCatchEvent": ("message", "timer", "signal", "conditional", "link"),

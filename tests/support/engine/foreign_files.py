@@ -85,11 +85,9 @@ JAVA_IN_IT = definitions(
     <callActivity id="fixed" calledElement="shipping" camunda:calledElementBinding="version" camunda:calledElementVersion="3"/>
     <callActivity id="local" calledElement="shipping"><extensionElements><camunda:in variables="all" local="true"/>
     </extensionElements></callActivity><endEvent id="e"/>"""
-    + chain(
-        "s", "class", "bean", "method", "heard", "groovy", "script", "embedded", "fixed", "local", "e"
-    )
+    + chain("s", "class", "bean", "method", "heard", "groovy", "script", "embedded", "fixed", "local", "e")
     + "</process>",
-)  # fmt: skip
+)
 
 JBPM = definitions(
     'xmlns:tns="http://www.jboss.org/drools" expressionLanguage="http://www.mvel.org/2.0"',

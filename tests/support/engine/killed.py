@@ -15,23 +15,23 @@ FORKS.set_forkserver_preload(
 
 
 def work_until_killed(work: Callable[..., None], *arguments: Any, seconds: float) -> list[str]:
-    """Let `work(tell, *arguments)` run in a process of its own and kill it some time after its first word.
+    """Run `work(pipe, *arguments)` in a child process, and kill it `seconds` after its first message.
 
-    Returns what it has told after that one; `work` must be found by its name in its module.
+    Return the later messages. `work` must be a module-level function.
     """
-    heard, tell = FORKS.Pipe(duplex=False)
-    worker = FORKS.Process(target=work, args=(tell, *arguments))
+    receiver, sender = FORKS.Pipe(duplex=False)
+    worker = FORKS.Process(target=work, args=(sender, *arguments))
     worker.start()
-    tell.close()
-    assert heard.poll(60)
-    heard.recv()
+    sender.close()
+    assert receiver.poll(60)
+    receiver.recv()
     time.sleep(seconds)
     worker.kill()
     worker.join()
-    told = list(_rest(heard))
-    heard.close()
+    messages = list(_rest(receiver))
+    receiver.close()
     worker.close()
-    return told
+    return messages
 
 
 def _rest(heard: Connection[Any, Any]) -> Iterator[str]:

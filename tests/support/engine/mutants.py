@@ -1,4 +1,4 @@
-"""Damaged diagrams: what hands, editors and attackers make of real ones; the one mutator of all tests that need it."""
+"""Damages real diagrams at random, for fuzz tests."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ RICH = bpmn_file(
 
 @cache
 def seeds() -> tuple[bytes, ...]:
-    """Return real diagrams: our own, other engines', and the interchange group's where they are at hand."""
+    """Return the diagrams to mutate: ours, other engines', and the MIWG models if available."""
     small = (RICH, correlated(ASKING, ANSWERING), *ALL) * 4
     return (*small, *(path.read_bytes() for path in (*MODELS, *SHIPPED)))
 
@@ -101,7 +101,7 @@ def rearranged(data: bytes, chance: random.Random) -> bytes:
             case 3:
                 node.tag = chance.choice(nodes).tag
             case 4:
-                values = [value for each in nodes for value in each.attrib.values()]
+                values = [value for element in nodes for value in element.attrib.values()]
                 for name in node.attrib:
                     if chance.random() < 0.5:
                         node.set(name, chance.choice([*values, "", "true", "=1 +", "R/PT0S", "9" * 20]))

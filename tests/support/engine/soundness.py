@@ -1,4 +1,4 @@
-"""What must hold in the database between any two commands, read with plain SQL and from the stored state."""
+"""Checks the database invariants that must hold between any two engine commands."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Waits = Counter[tuple[int, str, str]]  # run, kind, wait
 
 
 def look(engine: ProcessEngine) -> None:
-    """Look at everything.
+    """Check all invariants and the audit log.
 
     Raises:
         AssertionError: Something does not hold.
@@ -44,18 +44,18 @@ def _rows_are_what_the_state_waits_for(read: UnitOfWork, connection: Connection)
         waits = (token for token in process._instance.index.values() if token.wait is not None)
         expected.update((row.id, str(token.wait), token.wait_id) for token in waits)
         parked.update((row.id, token) for token in process.parked)
-    found: Waits = Counter()
+    actual: Waits = Counter()
     tasks = "SELECT instance_id, wait_id FROM bpm_task WHERE state IN ('created', 'assigned')"
-    found.update((row.instance_id, "user_task", row.wait_id) for row in _rows(connection, tasks))
+    actual.update((row.instance_id, "user_task", row.wait_id) for row in _rows(connection, tasks))
     jobs = (
         "SELECT instance_id, wait_id, kind FROM bpm_job WHERE state IN ('waiting', 'locked', 'failed')"
         " AND kind IN ('timer', 'external') AND instance_id IS NOT NULL"
     )
     kinds = {"timer": "timer", "external": "job"}
-    found.update((row.instance_id, kinds[row.kind], row.wait_id) for row in _rows(connection, jobs))
+    actual.update((row.instance_id, kinds[row.kind], row.wait_id) for row in _rows(connection, jobs))
     listening = "SELECT instance_id, wait_id, kind FROM bpm_subscription WHERE instance_id IS NOT NULL"
-    found.update((row.instance_id, row.kind, row.wait_id) for row in _rows(connection, listening))
-    # A child is about to start, or runs, or its end is about to be told.
+    actual.update((row.instance_id, row.kind, row.wait_id) for row in _rows(connection, listening))
+    # A child instance is about to start, is running, or is about to report its end.
     children = (
         "SELECT instance_id AS run, wait_id FROM bpm_job WHERE kind = 'start_child' AND state IN ('waiting', 'failed')"
         " UNION ALL SELECT parent_id, parent_wait_id FROM bpm_process_instance"
@@ -65,9 +65,9 @@ def _rows_are_what_the_state_waits_for(read: UnitOfWork, connection: Connection)
     )
     left = "SELECT p.id, c.parent_wait_id FROM bpm_process_instance c JOIN bpm_process_instance p ON p.id = c.parent_id"
     called_off = f"{left} JOIN bpm_job j ON j.instance_id = c.id AND j.kind = 'cancel_child' AND j.state IN ('waiting', 'failed')"
-    found.update((row.run, "child", row.wait_id) for row in _rows(connection, children))
-    found.subtract((row.id, "child", row.parent_wait_id) for row in _rows(connection, called_off))
-    assert +found == expected, f"only rows: {found - expected}, only state: {expected - found}"
+    actual.update((row.run, "child", row.wait_id) for row in _rows(connection, children))
+    actual.subtract((row.id, "child", row.parent_wait_id) for row in _rows(connection, called_off))
+    assert +actual == expected, f"only rows: {actual - expected}, only state: {expected - actual}"
     retries = (
         "SELECT instance_id, wait_id FROM bpm_job WHERE kind = 'continue' AND wait_id IS NOT NULL"
         " AND state IN ('waiting', 'failed')"
@@ -123,14 +123,14 @@ def _timers_fire_once_and_never_early(_read: UnitOfWork, connection: Connection)
         "SELECT instance_id, count(*) AS fired FROM bpm_job"
         " WHERE kind = 'timer' AND state = 'done' AND instance_id IS NOT NULL GROUP BY instance_id"
     )
-    told = Counter(line.instance_id for line in fired)
-    taken = Counter({row.instance_id: row.fired for row in _rows(connection, done)})
-    assert told == taken, f"only in history: {told - taken}, only jobs: {taken - told}"
+    in_history = Counter(line.instance_id for line in fired)
+    in_jobs = Counter({row.instance_id: row.fired for row in _rows(connection, done)})
+    assert in_history == in_jobs, f"only in history: {in_history - in_jobs}, only jobs: {in_jobs - in_history}"
 
 
 def _moment(value: str | dt.datetime) -> dt.datetime:
-    found = dt.datetime.fromisoformat(value) if isinstance(value, str) else value
-    return found if found.tzinfo else found.replace(tzinfo=dt.UTC)
+    moment = dt.datetime.fromisoformat(value) if isinstance(value, str) else value
+    return moment if moment.tzinfo else moment.replace(tzinfo=dt.UTC)
 
 
 def _messages_arrive_once_and_none_is_missed(read: UnitOfWork, connection: Connection) -> None:
@@ -163,4 +163,4 @@ CHECKS: Final[Mapping[str, Callable[[UnitOfWork, Connection], None]]] = {
     "messages": _messages_arrive_once_and_none_is_missed,
     "candidates": _candidates_are_those_of_open_tasks,
 }
-"""What must hold, by its name."""
+"""The invariant checks by name."""

@@ -42,9 +42,11 @@ FORMS = (
 def stuck_in(engine, files):
     """Return the stuck paths of files that can be deployed."""
     with engine.reading() as read:
-        found = read.deployments.check_proposed({**FORMS, **files}, goes_back=True)
-    assert [one for one in found if one.severity == "error" and not isinstance(one, StuckProblem)] == []
-    return [one for one in found if isinstance(one, StuckProblem)]
+        problems = read.deployments.check_proposed({**FORMS, **files}, goes_back=True)
+    assert [
+        problem for problem in problems if problem.severity == "error" and not isinstance(problem, StuckProblem)
+    ] == []
+    return [problem for problem in problems if isinstance(problem, StuckProblem)]
 
 
 def alternatives(built, join="parallel", split="exclusive", groups=None):

@@ -1,4 +1,4 @@
-"""Keeps the tests from the settings of an installation on this machine: they give the same results with one."""
+"""Isolates the tests from the settings of any installation on this machine."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def environment_for_downloads():
 
 
 def know_no_installation() -> None:
-    """Let neither this process nor any that it starts find the machine's settings file or proxy."""
+    """Hide the machine's settings file and proxy from this process and its children."""
     settings_file.MACHINE = Path("/nowhere/saanphaen/environment")  # type: ignore[misc]
     nginx.FOLDER = Path("/nowhere/nginx")  # type: ignore[misc]
     for name in PROXY_VARIABLES & os.environ.keys():
@@ -28,7 +28,7 @@ def know_no_installation() -> None:
 
     @wraps(start)
     def start_without(self: Any, *arguments: Any, env: Any = None, **options: Any) -> None:
-        given = os.environ if env is None else env
-        start(self, *arguments, env={settings_file.VARIABLE: "", **given}, **options)
+        environment = os.environ if env is None else env
+        start(self, *arguments, env={settings_file.VARIABLE: "", **environment}, **options)
 
     subprocess.Popen.__init__ = start_without  # type: ignore[method-assign]

@@ -1,4 +1,4 @@
-"""The product as people install it: packed, and in an environment of its own outside the checkout."""
+"""Builds the wheel and the sdist, and installs the wheel in a separate virtual environment."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _SOMEBODY = ("-c", "user.name=x", "-c", "user.email=x@example.go.th", "-c", "com
 
 
 def wheel_of_a_git_url(folder: Path) -> Path:
-    """Let pip build a wheel from the address of a repository, which holds nothing that was built."""
+    """Build a wheel with pip from the URL of a Git repository that contains only sources."""
     repository = _copy_of_the_sources(folder / "repository")
     for command in (("init", "--quiet"), ("add", "--all"), (*_SOMEBODY, "commit", "--quiet", "--message", "x")):
         subprocess.run(["git", *command], cwd=repository, check=True)
@@ -62,8 +62,10 @@ def contents_of_sdist(archive: Path) -> dict[str, int]:
 def _copy_of_the_sources(folder: Path) -> Path:
     listed = subprocess.run(
         ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", ":!tests"],
-        cwd=ROOT, capture_output=True, check=True,
-    ).stdout.decode()  # fmt: skip
+        cwd=ROOT,
+        capture_output=True,
+        check=True,
+    ).stdout.decode()
     for name in filter(None, listed.split("\0")):
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -93,5 +95,5 @@ def _lend_what_is_locked(packages: Path) -> None:
             ours = distribution(locked.name)
             assert ours.version in locked.specifier, f"Expected {locked}, but found {ours.version}: make setup"
             for name in {file.parts[0] for file in ours.files or ()} - {"..", "__pycache__"}:
-                if (there := Path(str(ours.locate_file(name)))).exists():  # an egg lists its sources, too
-                    (packages / name).symlink_to(there)
+                if (installed_path := Path(str(ours.locate_file(name)))).exists():  # an egg lists its sources, too
+                    (packages / name).symlink_to(installed_path)

@@ -9,9 +9,9 @@ from tests.support.system_packages import find_program
 
 def program(name: str) -> str:
     """Return the path of a program. If it is missing, the test is skipped, or fails in CI."""
-    found = find_program(name)
-    if found is None:
+    path = find_program(name)
+    if path is None:
         if os.environ.get("CI"):
             pytest.fail(f"{name} is not installed, and CI must not skip tests.")
         pytest.skip(f"no {name} on this machine")
-    return found
+    return path

@@ -1,4 +1,4 @@
-"""Files that nobody should send, made as small as they can be: archives that unfold, documents and PDF files that act."""
+"""Minimal malformed or unsafe files for the tests of upload validation."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ RELATIONSHIPS = "http://schemas.openxmlformats.org/officeDocument/2006/relations
 
 def archive(parts: Mapping[str, bytes], *, packed: bool = True) -> bytes:
     """Return an archive with these parts in order."""
-    made = io.BytesIO()
-    with zipfile.ZipFile(made, "w", zipfile.ZIP_DEFLATED if packed else zipfile.ZIP_STORED) as package:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED if packed else zipfile.ZIP_STORED) as package:
         for name, content in parts.items():
             package.writestr(name, content)
-    return made.getvalue()
+    return buffer.getvalue()
 
 
 def office(parts: Mapping[str, bytes] | None = None, *, main: str = "word/document.xml") -> bytes:
@@ -39,7 +39,9 @@ def lying(content: bytes, *, claims: int) -> bytes:
     for sign, at in ((b"PK\x03\x04", 14), (b"PK\x01\x02", 16)):
         name_at = {b"PK\x03\x04": 30, b"PK\x01\x02": 46}[sign]
         start = next(
-            found for found in _all(whole, sign) if whole[found + name_at : found + name_at + 16] == b"word/media/a.bin"
+            offset
+            for offset in _all(whole, sign)
+            if whole[offset + name_at : offset + name_at + 16] == b"word/media/a.bin"
         )
         struct.pack_into("<I", whole, start + at, zlib.crc32(content[:claims]))
         struct.pack_into("<I", whole, start + at + 8, claims)
@@ -54,8 +56,8 @@ def crowded(count: int, *, promised: int | None = None) -> bytes:
         head = struct.pack("<5H3I2H", 20, 0, 0, 0, 33, 0, 0, 0, len(name), 0)
         directory += b"PK\x01\x02" + struct.pack("<H", 20) + head + struct.pack("<3H2I", 0, 0, 0, 0, len(body)) + name
         body += b"PK\x03\x04" + head + name
-    told = min(count if promised is None else promised, 0xFFFF)
-    end = b"PK\x05\x06" + struct.pack("<4H2IH", 0, 0, told, told, len(directory), len(body), 0)
+    declared_count = min(count if promised is None else promised, 0xFFFF)
+    end = b"PK\x05\x06" + struct.pack("<4H2IH", 0, 0, declared_count, declared_count, len(directory), len(body), 0)
     return bytes(body + directory + end)
 
 
@@ -83,30 +85,30 @@ def named(name: str) -> bytes:
 
 def linked() -> bytes:
     """Return a document in which a part is a symbolic link."""
-    made = io.BytesIO(office())
+    buffer = io.BytesIO(office())
     link = zipfile.ZipInfo("word/link")
     link.external_attr = 0o120777 << 16
-    with zipfile.ZipFile(made, "a") as package:
+    with zipfile.ZipFile(buffer, "a") as package:
         package.writestr(link, "/etc/passwd")
-    return made.getvalue()
+    return buffer.getvalue()
 
 
 def encrypted() -> bytes:
     """Return a document whose parts claim to need a password."""
     whole = bytearray(office())
     for sign, at in ((b"PK\x03\x04", 6), (b"PK\x01\x02", 8)):
-        for found in _all(whole, sign):
-            whole[found + at] |= 1
+        for offset in _all(whole, sign):
+            whole[offset + at] |= 1
     return bytes(whole)
 
 
 def packed_by(method: int) -> bytes:
     """Return a document packed by another method."""
-    made = io.BytesIO()
-    with zipfile.ZipFile(made, "w", method) as package:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", method) as package:
         for name in ("[Content_Types].xml", "word/document.xml"):
             package.writestr(name, XML)
-    return made.getvalue()
+    return buffer.getvalue()
 
 
 def damaged() -> bytes:
@@ -128,11 +130,11 @@ def stuffed() -> bytes:
 
 
 def nested(depth: int) -> bytes:
-    """Return a document that stands in a document, and so on."""
-    made = office()
+    """Return documents embedded in each other to a given depth."""
+    document = office()
     for _layer in range(depth):
-        made = office({"word/embeddings/inner.docx": made})
-    return made
+        document = office({"word/embeddings/inner.docx": document})
+    return document
 
 
 def related(kind: str, target: str) -> bytes:
@@ -175,7 +177,7 @@ def ole(stream: str) -> bytes:
 
 def pdf(*objects: bytes, trailer: bytes = b"<</Root 1 0 R>>") -> bytes:
     """Return a PDF file with these objects."""
-    body = b"".join(b"%d 0 obj\n%s\nendobj\n" % (number, each) for number, each in enumerate(objects, 1))
+    body = b"".join(b"%d 0 obj\n%s\nendobj\n" % (number, pdf_object) for number, pdf_object in enumerate(objects, 1))
     return b"%PDF-1.7\n" + body + b"trailer\n" + trailer + b"\nstartxref\n0\n%%EOF\n"
 
 
@@ -186,8 +188,8 @@ def object_stream(content: bytes, *, keys: bytes = b"/Filter/FlateDecode", packe
 
 
 def _all(whole: bytes | bytearray, sign: bytes) -> Sequence[int]:
-    found, at = [], whole.find(sign)
+    offsets, at = [], whole.find(sign)
     while at >= 0:
-        found.append(at)
+        offsets.append(at)
         at = whole.find(sign, at + 1)
-    return found
+    return offsets

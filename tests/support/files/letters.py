@@ -1,4 +1,4 @@
-"""What letters say, as their Word files have it."""
+"""Reads the text of official letters from their Word files."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ def said_in(docx: bytes) -> str:
     """Return the paragraphs of a file, one a line."""
     with zipfile.ZipFile(io.BytesIO(docx)) as file:
         body = etree.fromstring(file.read("word/document.xml"))
-    return "\n".join(" ".join(one.itertext()) for one in body.iter("{*}p") if any(one.itertext()))
+    return "\n".join(" ".join(paragraph.itertext()) for paragraph in body.iter("{*}p") if any(paragraph.itertext()))
 
 
 def letters_of_all(engine: ProcessEngine) -> dict[str, str]:
     """Print every letter of every plan, and return the last of each kind."""
     with engine.reading() as read:
-        found = (one for plan in read.session.scalars(select(Document)).all() for one in letters_in(read, plan))
-        return {one.kind: said_in(order_of(read, one).print("docx")[0]["docx"]) for one in found}
+        letters = (letter for plan in read.session.scalars(select(Document)).all() for letter in letters_in(read, plan))
+        return {letter.kind: said_in(order_of(read, letter).print("docx")[0]["docx"]) for letter in letters}

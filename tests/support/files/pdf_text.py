@@ -9,8 +9,14 @@ from pypdfium2 import PdfDocument
 
 def bare(text: str) -> str:
     """Return a text in Arabic digits, without blanks, marks and the า of ำ, which a font may draw in other ways."""
-    signs = (one for one in unicodedata.normalize("NFKD", text) if one != "า" and not one.isspace())
-    return "".join(str(unicodedata.digit(one, one)) for one in signs if unicodedata.category(one) not in {"Mn", "Cf"})
+    characters = (
+        character for character in unicodedata.normalize("NFKD", text) if character != "า" and not character.isspace()
+    )
+    return "".join(
+        str(unicodedata.digit(character, character))
+        for character in characters
+        if unicodedata.category(character) not in {"Mn", "Cf"}
+    )
 
 
 def text_in(pdf: bytes) -> str:

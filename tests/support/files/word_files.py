@@ -28,7 +28,7 @@ STYLES = "".join(
     f'<w:style w:type="paragraph" w:styleId="{level}"><w:name w:val="heading {level}"/></w:style>'
     for level in (1, 2, 3, 4)
 )
-"""Thai Word names their ids so."""
+"""Heading styles with the numeric ids that Thai Word uses."""
 BOLD = "<w:b/><w:bCs/>"
 PICTURE = "<w:r><w:drawing><a:blip/></w:drawing></w:r>"
 
@@ -64,32 +64,34 @@ def r(text: str, looks: str = "") -> str:
 def p(*runs: str, style: object = "", said: str = "") -> str:
     """Return a paragraph of runs, or of plain texts."""
     named = f'<w:pStyle w:val="{style}"/>' if style else ""
-    return f"<w:p><w:pPr>{named}{said}</w:pPr>{''.join(one if one.startswith('<') else r(one) for one in runs)}</w:p>"
+    return f"<w:p><w:pPr>{named}{said}</w:pPr>{''.join(text_run if text_run.startswith('<') else r(text_run) for text_run in runs)}</w:p>"
 
 
 def table(*rows: tuple[str, ...]) -> str:
     """Return a table; a cell `^` belongs to the one above, `>` before a text spans two columns."""
 
     def cell(text: str) -> str:
-        said = "<w:vMerge/>" if text == "^" else '<w:gridSpan w:val="2"/>' if text.startswith(">") else ""
-        return f"<w:tc><w:tcPr>{said}</w:tcPr>{text if text.startswith('<') else p(text.lstrip('^>'))}</w:tc>"
+        properties = "<w:vMerge/>" if text == "^" else '<w:gridSpan w:val="2"/>' if text.startswith(">") else ""
+        return f"<w:tc><w:tcPr>{properties}</w:tcPr>{text if text.startswith('<') else p(text.lstrip('^>'))}</w:tc>"
 
     return "<w:tbl>" + "".join(f"<w:tr>{''.join(map(cell, row))}</w:tr>" for row in rows) + "</w:tbl>"
 
 
 def _related(parts: dict[str, str], more: str = "") -> str:
-    each = (f'<Relationship Id="{kind}" Type="{_KINDS}/{kind}" Target="{name}"/>' for kind, name in parts.items())
-    return f'<Relationships xmlns="{_PACKAGE}/relationships">{"".join(each)}{more}</Relationships>'
+    relationships = (
+        f'<Relationship Id="{kind}" Type="{_KINDS}/{kind}" Target="{name}"/>' for kind, name in parts.items()
+    )
+    return f'<Relationships xmlns="{_PACKAGE}/relationships">{"".join(relationships)}{more}</Relationships>'
 
 
 def _content_types(*parts: str) -> str:
     office = "application/vnd.openxmlformats-"
-    each = (
+    overrides = (
         f'<Override PartName="/word/{name.partition(".")[0]}.xml"'
         f' ContentType="{office}officedocument.wordprocessingml.{name}+xml"/>'
         for name in ("document.main", *parts)
     )
     return (
         f'<Types xmlns="{_PACKAGE}/content-types"><Default Extension="png" ContentType="image/png"/>'
-        f'<Default Extension="rels" ContentType="{office}package.relationships+xml"/>{"".join(each)}</Types>'
+        f'<Default Extension="rels" ContentType="{office}package.relationships+xml"/>{"".join(overrides)}</Types>'
     )

@@ -117,12 +117,15 @@ def _project_rows(layout, index, number):
 
 
 def _money(layout, projects):
-    amounts = [sum(one[column] or 0 for one in projects) for column in (2, 3)]
+    amounts = [sum(project[column] or 0 for project in projects) for column in (2, 3)]
     amounts += [sum(amounts)] * layout["total column"]
     amounts += [amount // 2 for amount in amounts] * (layout["header"] == "enacted block")
     divisor = {"baht": 1, "thousand": 1_000, "million": 1_000_000}[layout["unit"]]
     mark = layout.pick("closing mark", "", ".-", "-.") if divisor == 1 else ""
-    return [_number(layout, Decimal(one) / divisor, mark) if one else layout.pick("none", None, "-") for one in amounts]
+    return [
+        _number(layout, Decimal(amount) / divisor, mark) if amount else layout.pick("none", None, "-")
+        for amount in amounts
+    ]
 
 
 def _number(layout, number, mark=""):
@@ -177,13 +180,15 @@ def staff_file(layout):
     date = layout.pick("dates", "{d}/{m}/{be}", "{y}-{m:02}-{d:02}", "{m}/{d}/{y}", "{d}/{m}/{y}")
     in_parts, order = layout.pick("name in parts"), layout.pick("order", (0, 1, 2), (2, 1, 0))
     names, others = ["คำนำหน้า", "ชื่อ", "นามสกุล"] if in_parts else ["ชื่อ - สกุล"], ("ตำแหน่ง", "หน่วยงาน", "ตั้งแต่วันที่")
-    header = ["ลำดับ", *names, *(others[one] for one in order)]
+    header = ["ลำดับ", *names, *(others[column] for column in order)]
     rows = [["บัญชีรายชื่อเจ้าหน้าที่"]] * layout.pick("title") + [header]
     for number, (title, name, position, office, (year, month, day)) in enumerate(PEOPLE, 1):
         same = layout.pick("same office", None, '"', ABOVE) if number == 2 else None
         cells = (position, same or office, date.format(y=year, be=year + 543, m=month, d=day))
         rows += [[], *_repeated(layout, [header])] * (number == 3 and layout.pick("page break"))
-        rows.append([number, *([title, *name.split()] if in_parts else [title + name]), *(cells[one] for one in order)])
+        rows.append(
+            [number, *([title, *name.split()] if in_parts else [title + name]), *(cells[column] for column in order)]
+        )
     if layout["same office"] is ABOVE:
         layout.pick("format", "xlsx", "xls", "docx")
     return _file(layout, rows + [["รวม 3 คน"]] * layout.pick("count"))
@@ -194,7 +199,9 @@ def statistics_file(layout):
     name = layout.pick("areas", "{0}", "{1}", "{0} {1}")
     years = [layout.pick("years", "{be}", "{y}", "ปี {be}").format(y=year, be=year + 543) for year in YEARS]
     heading = layout.pick("area heading", "จังหวัด", "ภาคและจังหวัด", "Province")
-    wide = [[name.format(*names), *(_number(layout, one) for one in values)] for _code, *names, values in STATISTICS]
+    wide = [
+        [name.format(*names), *(_number(layout, amount) for amount in values)] for _code, *names, values in STATISTICS
+    ]
     long = [[year, row[0], value] for row in wide for year, value in zip(years, row[1:], strict=True)]
     shape = layout.pick("shape", "wide", "two header rows", "long", "transposed")
     if shape == "long":
@@ -269,7 +276,7 @@ def _docx(rows):
 
     width = max(map(len, rows))
     blocks = (
-        table([cell(one) for one in row + [None] * (width - len(row))]) if len(row) > 1 else p(*map(cell, row))
+        table([cell(content) for content in row + [None] * (width - len(row))]) if len(row) > 1 else p(*map(cell, row))
         for row in rows
     )
     body = "".join(blocks).replace("</w:tbl><w:tbl>", "")

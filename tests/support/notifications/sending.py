@@ -1,4 +1,4 @@
-"""An office whose messages leave: people, what they are told, and what became of it."""
+"""A test office that sends notifications and exposes their delivery log."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ DUE = "2026-11-26T16:59:59+00:00"
 
 
 class Sending:
-    """An office whose messages leave, with a clock in the test's hand."""
+    """An office with a delivery worker and a manual clock."""
 
     def __init__(self, url: str, **settings: Any) -> None:
         self.office = Office(url, mail_from="plans@lampang.go.th", site_url=SITE, **settings)
@@ -33,22 +33,22 @@ class Sending:
     @property
     def settings(self) -> Settings:
         """The settings of the installation."""
-        found: Settings = self.office.app.extensions["saanphaen"].settings
-        return found
+        settings: Settings = self.office.app.extensions["saanphaen"].settings
+        return settings
 
     def new_courier(self) -> Courier:
-        """Return what a worker has."""
+        """Return a new delivery worker."""
         return Courier(self.office.engine, transports_of(self.settings), lambda: self.office.app, site=SITE)
 
     def employ(self, person: str, address: str | None = None, **wishes: Any) -> None:
-        """Write a person into the register, with what they chose."""
+        """Register a person with their notification preferences."""
         with self.office.engine.unit_of_work(SYSTEM) as uow:
             uow.session.add(Person(id=person, name="สมชาย", email=address or f"{person}@example.go.th"))
             if wishes:
                 save_wishes(uow.session, person, Wishes(**wishes), now=uow.now)
 
     def tell(self, person: str, *names: str, urgent: bool = True, key: str = "") -> None:
-        """Tell a person about tasks of these names; under another key once more."""
+        """Notify a person of tasks with these names. Use another `key` to notify them again."""
         kind = MessageKind.OVERDUE if urgent else MessageKind.DUE_SOON
         facts = {"due": DUE, "rung": -2, "working_days_late": 1, "group": PLANNERS, "business_key": "x"}
         with self.office.engine.unit_of_work(SYSTEM) as uow:

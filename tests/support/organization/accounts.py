@@ -1,4 +1,4 @@
-"""An office whose accounts are put to the test: hashes that cost little and are counted, addresses, several processes."""
+"""Helpers for the tests of accounts, sign-in, sessions and two-factor authentication."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class CountingHasher(password_hashing.Hasher):
 
 
 class Accounts(Office):
-    """The office of the pages' tests, as it was before each test."""
+    """A shared test office whose accounts `begin` resets before each test."""
 
     def __init__(self, database_url: str, **settings: Any) -> None:
         super().__init__(database_url, **settings)
@@ -55,7 +55,7 @@ class Accounts(Office):
         self._settings: Settings = self.app.extensions["saanphaen"].settings
 
     def begin(self) -> None:
-        """Bring everything back to the morning."""
+        """Reset the clock, people, settings and accounts."""
         self.clock.set(MORNING)
         self.directory.people.clear()
         self.directory.people.update(PEOPLE)
@@ -68,7 +68,7 @@ class Accounts(Office):
             uow.session.execute(update(Account).values(password_hash=_HASH, must_choose=False, disabled_at=None))
 
     def configure(self, **changes: Any) -> Settings:
-        """Let the running application have other settings."""
+        """Change the settings of the running application."""
         parts = self.app.extensions["saanphaen"]
         settings = dataclasses.replace(self._settings, **changes)
         self.app.extensions["saanphaen"] = dataclasses.replace(parts, settings=settings)
@@ -93,12 +93,12 @@ class Accounts(Office):
         return browser
 
     def account(self, login: str = "somchai") -> Account:
-        """Return an account as it stands."""
+        """Return an account, detached from its session."""
         with self.engine.reading() as read:
-            found = service.any_account(read.session, login=login)
-            assert found is not None
-            read.session.expunge(found)
-            return found
+            account = service.any_account(read.session, login=login)
+            assert account is not None
+            read.session.expunge(account)
+            return account
 
     def change(self, login: str, act: Callable[..., Any], *arguments: Any) -> None:
         """Do something with an account, in a transaction of its own."""
@@ -120,7 +120,7 @@ class Accounts(Office):
             return rows
 
     def give_factor(self, login: str = "somchai") -> pyotp.TOTP:
-        """Let an account have a second factor; returns its authenticator."""
+        """Enable two-factor authentication for an account, and return its authenticator."""
         secret, account = two_factor.new_secret(), self.account(login)
         sealed = Sealer(self._settings.secret_key).seal(secret, purpose=two_factor.purpose_of(account.id))
         with self.engine.unit_of_work(SYSTEM) as uow:
@@ -157,7 +157,7 @@ def second_step(browser: Browser, code: str, **options: str) -> int:
 
 
 def enrol(office: Accounts, browser: Browser) -> tuple[pyotp.TOTP, list[str]]:
-    """Set the second step up as a person does; returns the authenticator and the recovery codes."""
+    """Set up two-factor authentication, and return the authenticator and the recovery codes."""
     page = browser.get("/account/second-factor/set-up").text
     key = re.search(r'key-text" translate="no">([A-Z2-7 ]+)<', page)
     sealed = re.search(r'name="secret" value="([^"]+)"', page)
@@ -171,9 +171,9 @@ def enrol(office: Accounts, browser: Browser) -> tuple[pyotp.TOTP, list[str]]:
 
 def cookie_of(browser: Browser, name: str = "saanphaen") -> str:
     """Return the value of a browser's cookie."""
-    found = browser.client.get_cookie(name)
-    assert found is not None
-    return str(found.value)
+    cookie = browser.client.get_cookie(name)
+    assert cookie is not None
+    return str(cookie.value)
 
 
 def with_cookie(office: Accounts, value: str) -> Browser:
@@ -184,12 +184,12 @@ def with_cookie(office: Accounts, value: str) -> Browser:
 
 
 def is_open(browser: Browser) -> bool:
-    """Tell whether the pages are open to a browser."""
+    """Return whether a browser can open the task list."""
     return browser.get("/tasks").status_code == 200
 
 
 def plain(answer: TestResponse) -> str:
-    """Return a page without what differs from one answer to the next by itself."""
+    """Return a page without its CSRF token and entered login, so that responses can be compared."""
     text = re.sub(r'(csrf[-_]token" (?:content|value)=")[^"]*', r"\1", answer.text)
     return re.sub(r'(id="login" name="login" value=")[^"]*', r"\1", text)
 
@@ -212,7 +212,7 @@ def open_accounts(request: pytest.FixtureRequest, folder: Path) -> Iterator[Acco
 
 
 def begin(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> Accounts:
-    """Bring an office back to the morning; all passwords are compared by its cheap, counting hasher."""
+    """Reset an office, and use its fast, counting hasher for all passwords."""
     monkeypatch.setattr(password_hashing, "_HASHER", office.hasher)
     monkeypatch.setattr(password_hashing, "_NOBODY", office.hasher.hash("nobody has this password"))
     office.begin()
