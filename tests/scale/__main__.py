@@ -149,9 +149,11 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
 def _measure(cluster: Cluster, load: Load, faults: list[str]) -> Line:
     faults += Drive(cluster.browsers(load.warming), load.people).wait().faults
     browsers = cluster.browsers(load.measured)
-    before, begun = used(cluster.parts), time.perf_counter()
+    before = used(cluster.parts)
+    begun = time.perf_counter()
     tally = Drive(browsers, load.people).wait()
-    spent, took = between(before, used(cluster.parts)), time.perf_counter() - begun
+    spent = between(before, used(cluster.parts))
+    took = time.perf_counter() - begun
     faults += tally.faults
     if cluster.shape.proxied and len(tally.machines) < cluster.shape.web:
         faults.append(f"{cluster.shape.words}: only {len(tally.machines)} machines were asked")
@@ -203,7 +205,8 @@ def _over_tls(cluster: Cluster, _engine: ProcessEngine, faults: list[str]) -> st
     """Check that cookies are secure and that HSTS is sent over TLS."""
     trusting = ssl._create_unverified_context()
     with urllib.request.urlopen(f"https://127.0.0.1:{cluster.tls_port}/sign-in", context=trusting) as answer:
-        cookies, strict = answer.headers.get_all("Set-Cookie", []), answer.headers.get("Strict-Transport-Security")
+        cookies = answer.headers.get_all("Set-Cookie", [])
+        strict = answer.headers.get("Strict-Transport-Security")
     proper = bool(cookies) and all(
         cookie.startswith("__Host-") and "Secure" in cookie and "HttpOnly" in cookie for cookie in cookies
     )

@@ -75,9 +75,11 @@ def started(shape: Shape, url: str, home: Path) -> Iterator[Cluster]:
         for machine in machines:
             machine.wait_until_it_answers()
         workers.work(shape.workers)
-        port, tls_port = machines[0].port, 0
+        port = machines[0].port
+        tls_port = 0
         if shape.proxied:
-            port, tls_port = free_port(), free_port()
+            port = free_port()
+            tls_port = free_port()
             proxy = stack.enter_context(
                 programs.nginx(
                     home / "nginx", port=port, tls_port=tls_port, machines=[machine.port for machine in machines]

@@ -57,7 +57,8 @@ def _hire(engine: ProcessEngine, positions: dict[str, str]) -> None:
 
 def _begin_cycle(engine: ProcessEngine, codes: list[str]) -> None:
     now = engine.clock.now()
-    today, secretariat = day_of(now), office_holder(engine, NESDC, now).actor
+    today = day_of(now)
+    secretariat = office_holder(engine, NESDC, now).actor
     with engine.unit_of_work(secretariat) as uow:
         units = units_for_cycle(uow.session, codes, now)
         new = NewCycle(fiscal_year=2571, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)

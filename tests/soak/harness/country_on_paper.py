@@ -69,7 +69,8 @@ class CountryOnPaper:
     def extend(self, task: str, day: dt.date, now: dt.datetime) -> None:
         """Note that an order lets a due date run until another day."""
         clock = self.clocks[task]
-        clock.counted, clock.waits = None, False
+        clock.counted = None
+        clock.waits = False
         self._move(clock, _end_of(day), now)
 
     def is_closed(self, day: dt.date, area: str) -> bool:
@@ -124,7 +125,9 @@ class CountryOnPaper:
                     self._move(clock, due, now)
 
     def _move(self, clock: PaperClock, due: dt.datetime, now: dt.datetime) -> None:
-        clock.due, clock.since, clock.climbed = due, now, None
+        clock.due = due
+        clock.since = now
+        clock.climbed = None
         self._plan(clock)
 
     def _plan(self, clock: PaperClock) -> None:

@@ -82,7 +82,8 @@ class Country:
         begun: dict[int, tuple[Office, int]] = {}
         with self.engine.unit_of_work() as uow:
             for _ in range(count):
-                office, days = self.random.choice(self._offices), self.random.randint(6, 30)
+                office = self.random.choice(self._offices)
+                days = self.random.randint(6, 30)
                 variables = {"whose": office.tells[0][0], "unit": office.unit, "due": f"working-days:{days}"}
                 begun[int(uow.instances.start("soak_step", variables, office.unit).id)] = office, days
             clocks = Clock.__table__.c
@@ -111,9 +112,11 @@ class Country:
         if coming and self.random.random() < 0.3:
             number, day, area = self.random.choice(coming)
             self._special.remove((number, day, area))
-            change, withdraw = Change(withdraw=[number]), True
+            change = Change(withdraw=[number])
+            withdraw = True
         else:
-            day, withdraw = now.date() + self.random.randint(1, 40) * DAY, False
+            day = now.date() + self.random.randint(1, 40) * DAY
+            withdraw = False
             area = self.random.choice(self.random.choice(self._offices).areas)
             if day.weekday() >= SATURDAY or self.paper.is_closed(day, area):
                 return
@@ -137,7 +140,8 @@ class Country:
         self.extended += 1
 
     def _let_act(self, now: dt.datetime) -> None:
-        position, person = self.random.choice(self._heads), self.random.choice(_SUBSTITUTES)
+        position = self.random.choice(self._heads)
+        person = self.random.choice(_SUBSTITUTES)
         if any(order[0] == position and order[3] > now for order in self.paper.acting):
             return
         end = now + self.random.randint(5, 40) * DAY
@@ -164,7 +168,8 @@ def _offices() -> list[Office]:
     desk = "nesdc@TH"
     offices = []
     for code, province in provinces().items():
-        planner, governor = f"province_strategy@{code}", f"governor@{code}"
+        planner = f"province_strategy@{code}"
+        governor = f"governor@{code}"
         reminded = dict.fromkeys((-5, -1, 0), (planner,))
         late = {
             1: (planner, f"province_office_head@{code}"),
@@ -173,7 +178,8 @@ def _offices() -> list[Office]:
         }
         offices.append(Office(code, areas_of_code(code), reminded | late))
     for code in clusters():
-        office, head = f"cluster_office@{code}", f"cluster_head@{code}"
+        office = f"cluster_office@{code}"
+        head = f"cluster_head@{code}"
         late = {1: (office, head), 5: (head, desk)}  # a cluster lies in no province and has no governor
         offices.append(Office(code, areas_of_code(code), dict.fromkeys((-5, -1, 0), (office,)) | late))
     return offices

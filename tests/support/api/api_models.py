@@ -11,7 +11,8 @@ from flask.testing import FlaskClient
 
 from tests.support.engine.bpmn import bundle, process
 
-OWN, OTHER = "TH-52", "TH-50"
+OWN = "TH-52"
+OTHER = "TH-50"
 DESK = f"province_strategy@{OWN}"
 THAI_ID = "แผนพัฒนา"
 FORM = {

@@ -7,7 +7,8 @@ from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 
-FARMING, WATER = "โครงการพัฒนาด้านเกษตร", "โครงการบริหารจัดการน้ำ"
+FARMING = "โครงการพัฒนาด้านเกษตร"
+WATER = "โครงการบริหารจัดการน้ำ"
 PIPE_3 = "ก่อสร้างท่อส่งน้ำและอาคารประกอบ หมู่ที่ 3 ตำบลปงแสนทอง อำเภอเมืองลำปาง"
 PIPE_7 = PIPE_3.replace("3", "7")
 SERVICES = "ค่าจ้างเหมาบริการ"

@@ -16,7 +16,8 @@ from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
 from workflows.plans.registration.period import Period
 
-YEAR, PLAN = Scope("TH-55", 2569, 2569), Scope("TH-55", 2566, 2570)
+YEAR = Scope("TH-55", 2569, 2569)
+PLAN = Scope("TH-55", 2566, 2570)
 PLANNED = {
     "road": ("ถนนท่องเที่ยว", 2026),
     "same-name": (PROJECTS["water"][0], 2026),

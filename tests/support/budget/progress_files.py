@@ -11,7 +11,8 @@ from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 
-WEIR, FAIR = "ก่อสร้างฝายบ้านน้ำพาง", "จัดงานผ้าทอ อำเภอปัว"
+WEIR = "ก่อสร้างฝายบ้านน้ำพาง"
+FAIR = "จัดงานผ้าทอ อำเภอปัว"
 HEAD = [
     "รหัสโครงการ",
     "โครงการ",

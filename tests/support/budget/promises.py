@@ -11,7 +11,8 @@ from workflows.plans.content import commands
 from workflows.plans.content.objects.values import Money
 from workflows.plans.models import Effect
 
-BEFORE, PROMISED = 2_000_000, 10_800_000
+BEFORE = 2_000_000
+PROMISED = 10_800_000
 WHY = "กรอบวงเงินถูกปรับลด"
 
 

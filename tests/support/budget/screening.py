@@ -61,7 +61,8 @@ def plan_with_preview(uow, year, unit):
     cycle = open_action_plans(uow, year, units_for_cycle(uow.session, [unit], uow.now), envelopes={})
     with writing(uow, f"{cycle}/{unit}") as copy:
         add_projects(copy)
-    session, document = uow.session, copy.document
+    session = uow.session
+    document = copy.document
     lifecycle.submit(session, document, lifecycle.last_edition(session, document), {}, now=uow.now)
     file = open_file("โครงการ,Y1,Y2\nตลาดเกษตรกร,900000,".encode())
     parsed = read_table(session, ScreeningReader(get_submission(session, document)), file, {})

@@ -15,9 +15,14 @@ BUDGETS = {"paving": 6, "lights": 2, "weir": 4}
 
 def stored_signal(uow, year_id, project_id):
     """Store an open signal without running the rules, and return its id."""
-    day, evidence = day_of(uow.now), {"days": 90}
+    day = day_of(uow.now)
+    evidence = {"days": 90}
     item = SignalItem(key=str(project_id), project_id=project_id, name="โครงการพัฒนาแหล่งน้ำ", active=True, stale=False)
-    item.as_of, item.raised_on, item.version, item.evidence, item.first_evidence = day, day, 1, evidence, evidence
+    item.as_of = day
+    item.raised_on = day
+    item.version = 1
+    item.evidence = evidence
+    item.first_evidence = evidence
     signal = Signal(
         year_id=year_id, rule=Rule.SLIPPING, state=State.OPEN, as_of=day, count=1, stale=False, items=[item]
     )
@@ -46,7 +51,8 @@ class SignalOffice(ActionOffice):
         """Record a statement with the millions that each activity has (committed, paid), and return its id."""
         lines = []
         for uid, millions in BUDGETS.items():
-            budget, (committed, paid) = millions * MILLION, amounts.get(uid, (0, 0))
+            budget = millions * MILLION
+            committed, paid = amounts.get(uid, (0, 0))
             money = {"committed": committed * MILLION, "paid": paid * MILLION}
             as_of = None if uid in amounts else omitted_since
             lines.append(NewLine(uid, budget, shares={self.year.activities[uid]: budget}, as_of=as_of, **money))

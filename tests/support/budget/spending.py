@@ -31,7 +31,8 @@ def report_rows(day="6 มีนาคม 2569", paid="40", title=OWN_BUDGETS, c
     """Each unit has 250 million baht. Nan comes first, and each further unit has paid one million more."""
     body = []
     for index, code in enumerate(UNITS[:count]):
-        current, capital = [50, Decimal("1.00000007"), 10, 0], [200, 60, Decimal(paid) + index, 0]
+        current = [50, Decimal("1.00000007"), 10, 0]
+        capital = [200, 60, Decimal(paid) + index, 0]
         total = [a + b for a, b in zip(current, capital, strict=True)]
         body.append([index + 1, NAMES[code], *current, *capital, *total, "70153" if code == "TH-52" else None])
     gap = [None] * 3

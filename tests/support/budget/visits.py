@@ -11,7 +11,8 @@ from workflows.budget.monitoring.visits.photos import add_photo, approve_photo
 from workflows.core.calendar import day_of
 from workflows.core.files.photographs import read_photograph
 
-NAN, BANGKOK = ((18, 47, 0), (100, 46, 30)), ((13, 45, 0), (100, 30, 0))
+NAN = ((18, 47, 0), (100, 46, 30))
+BANGKOK = ((13, 45, 0), (100, 30, 0))
 FINDING = "ไหล่ทางทรุด <b>20 เมตร</b>"
 
 

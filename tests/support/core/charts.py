@@ -92,7 +92,8 @@ def line_runs(svg, name):
     """Return the connected parts of a line as (x, value), and the value of one unit of height."""
     root = html.fromstring(svg)
     ticks = [(Decimal(tick[0].get("y1")), number(tick[1].text)) for tick in root.find_class("chart-tick")]
-    (bottom, low), (top, high) = ticks[0], ticks[-1]
+    bottom, low = ticks[0]
+    top, high = ticks[-1]
     unit = (high - low) / (bottom - top)
     (path,) = root.xpath("//g[@data-line=$name]/path[1]/@d", name=name)
     runs = [[corner.split(",") for corner in run.split()] for run in path.split("M")[1:]]

@@ -25,7 +25,9 @@ from workflows import install
 ON_SQLITE = Scale(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
 ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer it rightly does without an index
 NOW = "2026-11-24T02:30:00+00:00"
-PLANNER, MINISTRY, ADMIN = "province_strategy@TH-52", "nesdc@TH", "system_admin@TH"
+PLANNER = "province_strategy@TH-52"
+MINISTRY = "nesdc@TH"
+ADMIN = "system_admin@TH"
 BIG = {
     "bpm_task",
     "mine",

@@ -11,7 +11,8 @@ import datetime as dt
 from collections.abc import Collection
 
 DAY = dt.timedelta(days=1)
-SATURDAY, SUNDAY = 5, 6
+SATURDAY = 5
+SUNDAY = 6
 
 
 def slow_is_working(day: dt.date, closed: Collection[dt.date]) -> bool:
@@ -27,7 +28,8 @@ def slow_count(start: dt.date, number: int, unit: str, closed: Collection[dt.dat
         months = number * 12 if unit == "years" else number
         day = slow_months(start, months) if months >= 0 else slow_months_back(start, -months)
     else:
-        left, day = abs(number), start
+        left = abs(number)
+        day = start
         while left > 0:
             day += step
             if unit == "calendar" or slow_is_working(day, closed):

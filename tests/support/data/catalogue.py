@@ -15,7 +15,9 @@ from workflows.data.recording import record
 from workflows.data.states import Channel
 
 NOW = dt.datetime(2024, 3, 1, 3, tzinfo=dt.UTC)
-NAME, UNIT, SOURCE = "จำนวนนักท่องเที่ยว", "คน", "สำนักงานสถิติแห่งชาติ"
+NAME = "จำนวนนักท่องเที่ยว"
+UNIT = "คน"
+SOURCE = "สำนักงานสถิติแห่งชาติ"
 
 
 def observations(values, *, name=NAME, unit=UNIT, area="TH-52", **fields):

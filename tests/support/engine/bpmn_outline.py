@@ -143,7 +143,8 @@ class Outline:
         self._flows.append((key, self._cursor, target, self._condition))
         if self._is_default:
             self._nodes[self._cursor].default = key
-        self._condition, self._is_default = None, False
+        self._condition = None
+        self._is_default = False
 
     def _write_node(self, node: Node) -> str:
         attributes = dict(node.attributes)

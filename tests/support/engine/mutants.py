@@ -87,7 +87,8 @@ def rearranged(data: bytes, chance: random.Random) -> bytes:
     root = etree.fromstring(data)
     for _ in range(chance.randint(1, 8)):
         nodes = list(root.iter("*"))
-        node, other = chance.choice(nodes), chance.choice(nodes)
+        node = chance.choice(nodes)
+        other = chance.choice(nodes)
         if node is root:
             continue
         match chance.randrange(6):

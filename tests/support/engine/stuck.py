@@ -16,7 +16,8 @@ from engine.validation.stuck.symbols import substituted
 from tests.support.engine.bpmn import process
 from workflows.processes.definitions import bundle
 
-YES, NO = '=outcome = "yes"', '=outcome = "no"'
+YES = '=outcome = "yes"'
+NO = '=outcome = "no"'
 
 
 def strict_engine(url="sqlite://"):
@@ -86,7 +87,8 @@ def without_layout(root):
 
 def injected(process_id):
     """Yield the kind of fault, the changed element, and the files."""
-    files, name = bundle(process_id), f"{process_id}.bpmn"
+    files = bundle(process_id)
+    name = f"{process_id}.bpmn"
     process = validate(files).definitions[0].processes[0]
     for element in process.elements.values():
         if len(element.incoming) > 1 and element.kind != "parallelGateway":

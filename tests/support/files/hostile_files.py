@@ -50,7 +50,8 @@ def lying(content: bytes, *, claims: int) -> bytes:
 
 def crowded(count: int, *, promised: int | None = None) -> bytes:
     """Return an archive of so many empty parts; its end may promise another number."""
-    body, directory = bytearray(), bytearray()
+    body = bytearray()
+    directory = bytearray()
     for number in range(count):
         name = f"word/p{number:06d}.xml".encode()
         head = struct.pack("<5H3I2H", 20, 0, 0, 0, 33, 0, 0, 0, len(name), 0)
@@ -188,7 +189,8 @@ def object_stream(content: bytes, *, keys: bytes = b"/Filter/FlateDecode", packe
 
 
 def _all(whole: bytes | bytearray, sign: bytes) -> Sequence[int]:
-    offsets, at = [], whole.find(sign)
+    offsets = []
+    at = whole.find(sign)
     while at >= 0:
         offsets.append(at)
         at = whole.find(sign, at + 1)

@@ -17,7 +17,8 @@ from workflows.plans.content.storage.images import add_image
 
 def picture(file_format="PNG", mode="RGB", *, colour="red", size=(120, 60), **options):
     """Return a white image whose left half has a colour."""
-    image, output = Image.new("RGB", size, "white"), io.BytesIO()
+    image = Image.new("RGB", size, "white")
+    output = io.BytesIO()
     ImageDraw.Draw(image).rectangle((0, 0, size[0] // 2, size[1]), fill=colour)
     image.convert(mode).save(output, file_format, **options)
     return output.getvalue()

@@ -39,7 +39,8 @@ def document(*body: str, styles: str = "", related: Mapping[str, bytes | str] | 
     `related` holds embedded files (bytes) and link targets (text) by their relationship IDs.
     """
     parts["styles"] = STYLES + styles
-    file, more = io.BytesIO(), ""
+    file = io.BytesIO()
+    more = ""
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         for key, target in (related or {}).items():
             if isinstance(target, bytes):

@@ -10,7 +10,9 @@ from openpyxl.styles import Font, PatternFill
 from tests.support.imports.list_files import open_document, rewritten
 
 HEADINGS = ("ที่", "ชื่อโครงการ", "หน่วยงานรับผิดชอบ", "งบประมาณ ปี 2571 (ล้านบาท)", "งบประมาณ ปี 2572 (ล้านบาท)")
-WEIR, ROAD, MARKET = "โครงการก่อสร้างฝายห้วยทราย", "โครงการปรับปรุงถนนสายบ้านใหม่", "โครงการส่งเสริมตลาดชุมชน"
+WEIR = "โครงการก่อสร้างฝายห้วยทราย"
+ROAD = "โครงการปรับปรุงถนนสายบ้านใหม่"
+MARKET = "โครงการส่งเสริมตลาดชุมชน"
 OFFICE = "สำนักงานจังหวัดลำปาง"
 STRUCK = {"font": Font(strike=True)}
 WHITE = {"font": Font(color="FFFFFFFF")}

@@ -8,8 +8,10 @@ from tests.support.participation.opinions import ROUND
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 
-ADMIN, SECOND = "demo-th-system-admin", "demo-th-second-admin"
-JOB, OFFICE = "นักวิเคราะห์นโยบายและแผน", "สำนักงานเกษตรจังหวัดลำปาง"
+ADMIN = "demo-th-system-admin"
+SECOND = "demo-th-second-admin"
+JOB = "นักวิเคราะห์นโยบายและแผน"
+OFFICE = "สำนักงานเกษตรจังหวัดลำปาง"
 
 
 class Case(NamedTuple):

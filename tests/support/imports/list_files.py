@@ -157,7 +157,8 @@ def separated(*rows: Sequence[object], by: str = ",", ends: str = "\r\n") -> str
 
 def struck_out(content: bytes, *, row: int) -> bytes:
     """Return a workbook with one row of its first sheet struck out."""
-    book, file = load_workbook(io.BytesIO(content)), io.BytesIO()
+    book = load_workbook(io.BytesIO(content))
+    file = io.BytesIO()
     for cell in book.worksheets[0][row]:
         cell.font = Font(strike=True)
     book.save(file)

@@ -11,7 +11,8 @@ from tests.support.files.word_files import document, p, table
 from tests.support.imports.list_files import open_document, quoted, web_page, workbook
 from workflows.imports.readers.sheets import letters
 
-ABOVE, LEFT = object(), object()
+ABOVE = object()
+LEFT = object()
 """A cell that is merged with its neighbour. Formats without merged cells leave it empty."""
 THAI_DIGITS = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
@@ -47,7 +48,8 @@ class Layout(dict):
 
     def pick(self, trait, *options):
         """Return the option for a trait; without a seed, the first."""
-        chance, options = random.Random(f"{self.seed} {trait}"), options or (False, True)
+        chance = random.Random(f"{self.seed} {trait}")
+        options = options or (False, True)
         return self.setdefault(trait, options[0] if self.seed is None else chance.choice((options[0], *options)))
 
 
@@ -56,10 +58,12 @@ def project_file(layout):
     unit = layout.pick("unit", "baht", "million", "thousand")
     word = {"baht": "บาท", "million": "ล้านบาท", "thousand": "พันบาท"}[unit]
     where = layout.pick("unit stated in", "header", "title", "nowhere")
-    header = _project_header(layout, f" ({word})" * (where == "header"))
+    header = _project_header(layout, f" ({word})" if where == "header" else "")
     titles = [[text] for text in layout.pick("title", (), ("บัญชีโครงการ จังหวัดลำปาง",), ("แบบ จ.1", "จำนวน 6 โครงการ"))]
-    titles += [[f"หน่วย : {word}"]] * (where == "title")
-    rows, groups = [*titles, *header], layout.pick("groups", None, "headings", "subtotals", "restart")
+    if where == "title":
+        titles.append([f"หน่วย : {word}"])
+    rows = [*titles, *header]
+    groups = layout.pick("groups", None, "headings", "subtotals", "restart")
     sums = layout.pick("unlabelled subtotals", None, "above", "below", "above, with a total") if not groups else None
     rows += [[None, "โครงการตามแผนพัฒนาจังหวัด", None, *_money(layout, PROJECTS)]] * (sums == "above, with a total")
     for start in (0, 3):
@@ -94,7 +98,8 @@ def _project_header(layout, unit):
         layout.pick("office heading", "หน่วยดำเนินงาน", "หน่วยงาน\nรับผิดชอบหลัก"),
     ]
     years = [*layout.pick("years", ("ปี 2571", "ปี 2572"), (2571, 2572), ("พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒"))]
-    years += ["รวม"] * layout.pick("total column")
+    if layout.pick("total column"):
+        years.append("รวม")
     if layout.pick("header", "one row", "two rows", "enacted block") == "one row":
         return [[*labels, *(f"{year}{unit}" for year in years)]]
     blocks = ["งบประมาณ"] if layout["header"] == "two rows" else ["งบประมาณตามแผน", "งบประมาณที่ได้รับจัดสรร"]
@@ -104,7 +109,8 @@ def _project_header(layout, unit):
 
 def _project_rows(layout, index, number):
     name, office = PROJECTS[index][:2]
-    money, number = _money(layout, PROJECTS[index : index + 1]), layout.pick("numbers", "{}", "{}.").format(number)
+    money = _money(layout, PROJECTS[index : index + 1])
+    number = layout.pick("numbers", "{}", "{}.").format(number)
     if index and office == PROJECTS[index - 1][1]:
         office = layout.pick("same office", None, '"', "〃") or office
     first, rest = name.split(" ", 1)
@@ -118,8 +124,10 @@ def _project_rows(layout, index, number):
 
 def _money(layout, projects):
     amounts = [sum(project[column] or 0 for project in projects) for column in (2, 3)]
-    amounts += [sum(amounts)] * layout["total column"]
-    amounts += [amount // 2 for amount in amounts] * (layout["header"] == "enacted block")
+    if layout["total column"]:
+        amounts.append(sum(amounts))
+    if layout["header"] == "enacted block":
+        amounts += [amount // 2 for amount in amounts]
     divisor = {"baht": 1, "thousand": 1_000, "million": 1_000_000}[layout["unit"]]
     mark = layout.pick("closing mark", "", ".-", "-.") if divisor == 1 else ""
     return [
@@ -178,8 +186,10 @@ def spending(project):
 def staff_file(layout):
     """Return `PEOPLE` as a file."""
     date = layout.pick("dates", "{d}/{m}/{be}", "{y}-{m:02}-{d:02}", "{m}/{d}/{y}", "{d}/{m}/{y}")
-    in_parts, order = layout.pick("name in parts"), layout.pick("order", (0, 1, 2), (2, 1, 0))
-    names, others = ["คำนำหน้า", "ชื่อ", "นามสกุล"] if in_parts else ["ชื่อ - สกุล"], ("ตำแหน่ง", "หน่วยงาน", "ตั้งแต่วันที่")
+    in_parts = layout.pick("name in parts")
+    order = layout.pick("order", (0, 1, 2), (2, 1, 0))
+    names = ["คำนำหน้า", "ชื่อ", "นามสกุล"] if in_parts else ["ชื่อ - สกุล"]
+    others = ("ตำแหน่ง", "หน่วยงาน", "ตั้งแต่วันที่")
     header = ["ลำดับ", *names, *(others[column] for column in order)]
     rows = [["บัญชีรายชื่อเจ้าหน้าที่"]] * layout.pick("title") + [header]
     for number, (title, name, position, office, (year, month, day)) in enumerate(PEOPLE, 1):
@@ -263,7 +273,8 @@ def _file(layout, rows):
 def _merged(rows):
     cells = {(top, left): cell for top, row in enumerate(rows) for left, cell in enumerate(row)}
     for (top, left), cell in cells.items():
-        bottom, right = top + (cells.get((top + 1, left)) is ABOVE), left
+        bottom = top + (cells.get((top + 1, left)) is ABOVE)
+        right = left
         while cells.get((top, right + 1)) is LEFT:
             right += 1
         if cell not in (ABOVE, LEFT) and (bottom, right) != (top, left):
@@ -285,7 +296,8 @@ def _docx(rows):
 
 def xls(*rows, edit=lambda _sheet: None):
     """Return a binary Excel workbook. `edit` can change its sheet."""
-    book, file = xlwt.Workbook(), io.BytesIO()
+    book = xlwt.Workbook()
+    file = io.BytesIO()
     sheet = book.add_sheet("แผน", cell_overwrite_ok=True)
     for number, row in enumerate(rows):
         for column, value in enumerate(row):

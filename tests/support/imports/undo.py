@@ -8,7 +8,8 @@ from workflows.imports.undo import ImportInUse
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.undo import undo_command
 
-FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
+FIRST = Actor("demo-th-system-admin")
+SECOND = Actor("demo-th-second-admin")
 
 
 def undo(engine, number, actor=SYSTEM):

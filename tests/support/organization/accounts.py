@@ -27,7 +27,8 @@ from web.organization.accounts import service
 from web.organization.accounts.credentials import password_hashing, two_factor
 from web.organization.accounts.models import Account, OneTimeLink, RecoveryCode, SecondFactor, Throttle, WebSession
 
-HERE, ELSEWHERE = "203.0.113.7", "198.51.100.9"
+HERE = "203.0.113.7"
+ELSEWHERE = "198.51.100.9"
 _HASH = password_hashing.Hasher(passes=1, kibibytes=8).hash(PASSWORD)
 
 
@@ -121,7 +122,8 @@ class Accounts(Office):
 
     def give_factor(self, login: str = "somchai") -> pyotp.TOTP:
         """Enable two-factor authentication for an account, and return its authenticator."""
-        secret, account = two_factor.new_secret(), self.account(login)
+        secret = two_factor.new_secret()
+        account = self.account(login)
         sealed = Sealer(self._settings.secret_key).seal(secret, purpose=two_factor.purpose_of(account.id))
         with self.engine.unit_of_work(SYSTEM) as uow:
             two_factor.enable(uow.session, account.id, sealed, step=0, now=uow.now)
