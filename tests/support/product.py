@@ -1,4 +1,4 @@
-"""The whole product for a test: the domain on the engine, the people of the demo, the pages, a clock in the test's hand."""
+"""The whole application for tests, with the shipped processes, the demo's people and a manual clock."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok
 
 
 def leave_to_one(uow: UnitOfWork) -> None:
-    """Let one administrator do everything alone, so that a test is about the act itself; `for_two` undoes it."""
+    """Let one administrator act without approval. `Product.for_two` undoes this."""
     save_rule(uow.session, [], reason="tests of single acts", actor=SYSTEM, now=uow.now)
 
 
@@ -50,29 +50,29 @@ def _prepare(database_url: str, clock: ManualClock) -> None:
 
 
 class Product:
-    """One installation in demo mode; acts of others go through the engine, in the name of who holds the office."""
+    """An installation in demo mode, with helpers that complete tasks as the holders of positions."""
 
     def __init__(
-        self, database_url: str, data_dir: Path, *, morning: str = MORNING, prepared: bool = False, **given: Any
+        self, database_url: str, data_dir: Path, *, morning: str = MORNING, prepared: bool = False, **overrides: Any
     ) -> None:
-        """Open it; a copy of a database that another one of these has prepared needs no second time."""
+        """Open the installation. With `prepared`, the database is already filled."""
         self.clock = ManualClock(morning)
         if not prepared:
             fill_once(database_url, ("product", morning), lambda: _prepare(database_url, self.clock))
         self.engine = install.open_engine(database_url, clock=self.clock)
         self.files = data_dir / "files"
         know_engine(self.engine, database_url, Product)
-        given.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
-        settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **given)
+        overrides.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
+        settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **overrides)
         self.app: Flask = create_app(settings, engine=self.engine, people=OrganizationDirectory())
 
     def for_two(self) -> None:
-        """Ask a second administrator for what the product asks one by itself."""
+        """Restore the default two-person approval rule."""
         with self.engine.unit_of_work() as uow:
             uow.session.execute(delete(SecondPersonRule))
 
     def close(self) -> None:
-        """Give the database back."""
+        """Close the engine."""
         self.engine.close()
 
     def holder(self, office: str) -> Performer:
@@ -110,7 +110,7 @@ class Product:
     def act(
         self, key: str, element: str, variables: Mapping[str, object] | None = None, outcome: str | None = None
     ) -> Task:
-        """Complete an open task in the name of whoever holds its office."""
+        """Complete an open task as the holder of its position."""
         task = self.task(key, element)
         if element == "hold_meeting":
             assume_meeting_day_over(self.engine, key)
@@ -121,9 +121,9 @@ class Product:
 
     def task(self, key: str, element: str) -> Task:
         """Return an open task of a plan or a cycle."""
-        found = self.engine.tasks(business_key=key, element_id=element)
-        assert found, f"no {element!r} of {key}, open are {self.open(key)}"
-        return found[0]
+        tasks = self.engine.tasks(business_key=key, element_id=element)
+        assert tasks, f"no {element!r} of {key}, open are {self.open(key)}"
+        return tasks[0]
 
     def open(self, key: str) -> list[str]:
         """Return the elements of the open tasks of a plan or a cycle, sorted."""

@@ -36,7 +36,7 @@ def pytest_report_header() -> str:
 
 
 def is_listed(test: str) -> bool:
-    """Tell whether `tests/extended.txt` moves a test to the extended suite."""
+    """Return whether `tests/extended.txt` moves a test to the extended suite."""
     return test.startswith(_EXTENDED) and not test.startswith(_CORE)
 
 
@@ -128,8 +128,8 @@ def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
     """Yield the PostgreSQL tests that this run leaves out."""
     cases: dict[str, list[pytest.Item]] = {}
     for item in items:
-        given = _parameters(item)
-        if given.get("database_url", given.get("opened")) != "postgresql":
+        parameters = _parameters(item)
+        if parameters.get("database_url", parameters.get("opened")) != "postgresql":
             continue
         if item.get_closest_marker("repeats_sql"):
             yield item

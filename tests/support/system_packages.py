@@ -22,7 +22,7 @@ CHROMIUM_NAMES = (HEADLESS_SHELL, "chromium", "chromium-browser", "google-chrome
 
 def find_chromium() -> str | None:
     """Return the path of a Chromium on this machine, None where there is none."""
-    return next((found for name in CHROMIUM_NAMES if (found := shutil.which(name))), None)
+    return next((path for name in CHROMIUM_NAMES if (path := shutil.which(name))), None)
 
 
 def find_postgres() -> Path | None:
@@ -43,7 +43,7 @@ def find_program(name: str) -> str | None:
 
 
 def _is_debian() -> bool:
-    """Tell whether this is Debian: others do not pack the headless shell."""
+    """Return whether this is Debian. Other distributions do not package the headless shell."""
     try:
         return platform.freedesktop_os_release()["ID"] == "debian"
     except OSError:
@@ -52,9 +52,9 @@ def _is_debian() -> bool:
 
 def main() -> int:
     """Install what is missing; return the exit status."""
-    wanted: dict[str, Callable[[], object]] = {"chromium": find_chromium, "postgresql": find_postgres}
-    wanted |= {name: partial(find_program, _PROGRAM_OF.get(name, name)) for name in sys.argv[1:]}
-    missing = [package for package, find in wanted.items() if find() is None]
+    finders: dict[str, Callable[[], object]] = {"chromium": find_chromium, "postgresql": find_postgres}
+    finders |= {name: partial(find_program, _PROGRAM_OF.get(name, name)) for name in sys.argv[1:]}
+    missing = [package for package, find in finders.items() if find() is None]
     quicker = [HEADLESS_SHELL] if _is_debian() and not shutil.which(HEADLESS_SHELL) else []
     if (missing or quicker) and os.geteuid() == 0 and shutil.which("apt-get"):
         print(f"Installing for the tests: {', '.join([*missing, *quicker])}", flush=True)
@@ -63,7 +63,7 @@ def main() -> int:
         subprocess.run(["apt-get", "update"], check=False, **quiet)
         for packages in filter(None, (missing, quicker)):  # apart: one that cannot be had keeps no other one away
             subprocess.run(["apt-get", "install", "-y", "--no-install-recommends", *packages], check=False, **quiet)
-        missing = [package for package, find in wanted.items() if find() is None]
+        missing = [package for package, find in finders.items() if find() is None]
     if missing:
         print(f"*** NOT INSTALLED, the tests that need them are SKIPPED: {', '.join(missing)} ***", file=sys.stderr)
         return 1 if os.environ.get("CI") else 0

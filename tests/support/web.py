@@ -121,7 +121,7 @@ _DRAWN = (
 
 @dataclass
 class OfficeDirectory(Directory):
-    """Who the people of the office are; a weekday is a working day."""
+    """A fake directory of the office's people, in which every weekday is a working day."""
 
     people: dict[str, tuple[str, tuple[str, ...]]] = field(default_factory=lambda: dict(PEOPLE))
 
@@ -136,15 +136,15 @@ class OfficeDirectory(Directory):
 
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
-        found = (self.find_choosable(session, person, among, at) for person in self.people)
-        return FoundPeople(tuple(one for one in found if one and text in one.name))
+        colleagues = (self.find_choosable(session, person, among, at) for person in self.people)
+        return FoundPeople(tuple(colleague for colleague in colleagues if colleague and text in colleague.name))
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
-        name, held = self.people.get(person_id, ("", ()))
-        if person_id in among.without or not set(held) & set(among.groups):
+        name, positions = self.people.get(person_id, ("", ()))
+        if person_id in among.without or not set(positions) & set(among.groups):
             return None
-        return Colleague(person_id, name, TITLES[held[0]])
+        return Colleague(person_id, name, TITLES[positions[0]])
 
     @override
     def group_title(self, session: Session, group: str) -> str:
@@ -195,8 +195,8 @@ class Office:
         self.directory = OfficeDirectory()
         self.engine = ProcessEngine.open(database_url, clock=self.clock, ports=Ports(duties=(BatchedMigrations(),)))
         settings.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
-        given = Settings(database_url=database_url, secret_key="k" * 40, demo=demo, **settings)
-        self.app: Flask = create_app(given, engine=self.engine, people=self.directory)
+        app_settings = Settings(database_url=database_url, secret_key="k" * 40, demo=demo, **settings)
+        self.app: Flask = create_app(app_settings, engine=self.engine, people=self.directory)
         with self.engine.unit_of_work(SYSTEM) as uow:
             for person in PEOPLE:
                 service.create_account(
@@ -209,7 +209,7 @@ class Office:
         self._deploy()
 
     def close(self) -> None:
-        """Give the database back."""
+        """Close the engine."""
         self.engine.close()
 
     def hire(self, person: str, name: str, *groups: str) -> None:
@@ -255,13 +255,13 @@ class Office:
 
 
 def token_of(client: FlaskClient) -> str:
-    """Return the form token of a client; asked for as if from elsewhere, the page does not list the people of the demo."""
+    """Return a client's CSRF token. The remote address keeps the page from listing the demo's people."""
     page = client.get("/sign-in", environ_overrides={"REMOTE_ADDR": "192.0.2.1"}).text
     return page.split('name="csrf-token" content="')[1].split('"')[0]
 
 
 def new_browser(app: Flask) -> Browser:
-    """Open one that has a form token already: to draw a page for it takes as long as signing in."""
+    """Return a browser that already has a CSRF token, which saves rendering a page."""
     client, cookies = app.test_client(), cast("Any", app.session_interface)
     if cookies.get_cookie_name(app) == NAME:
         client.set_cookie(NAME, cookies.get_signing_serializer(app).dumps({"csrf_token": secrets.token_hex(20)}))
@@ -269,15 +269,15 @@ def new_browser(app: Flask) -> Browser:
 
 
 def _token_without_page(client: FlaskClient) -> str:
-    """Return the same without drawing the page, and take away the messages that it would have shown."""
+    """Return the CSRF token without rendering a page, and discard pending flash messages."""
     app: Any = client.application
     signing, cookie = app.session_interface.get_signing_serializer(app), client.get_cookie(NAME)
-    is_whole, kept = signing.loads_unsafe(cookie.value) if cookie is not None else (False, None)
-    if cookie is None or not is_whole or "csrf_token" not in kept:
+    is_valid, session_data = signing.loads_unsafe(cookie.value) if cookie is not None else (False, None)
+    if cookie is None or not is_valid or "csrf_token" not in session_data:
         return token_of(client)
-    if kept.pop("_flashes", None):
-        cookie.value = cookie.decoded_value = signing.dumps(kept)
-    return URLSafeTimedSerializer(app.secret_key, salt="wtf-csrf-token").dumps(kept["csrf_token"])
+    if session_data.pop("_flashes", None):
+        cookie.value = cookie.decoded_value = signing.dumps(session_data)
+    return URLSafeTimedSerializer(app.secret_key, salt="wtf-csrf-token").dumps(session_data["csrf_token"])
 
 
 @dataclass
@@ -300,10 +300,10 @@ class Browser:
         return self.client.post(path, data={**(data or {}), "csrf_token": _token_without_page(self.client)}, **options)
 
     def confirm(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:
-        """Send a form, and once more what its page then asks: what becomes of others is seen."""
-        asked = self.post(path, data, **options)
-        mark = asked.text.partition('name="effects" value="')[2].partition('"')[0]
-        return self.post(path, {**(data or {}), "effects": mark}, **options) if mark else asked
+        """Submit a form, and confirm its effects on other people if the page asks."""
+        response = self.post(path, data, **options)
+        mark = response.text.partition('name="effects" value="')[2].partition('"')[0]
+        return self.post(path, {**(data or {}), "effects": mark}, **options) if mark else response
 
     def deploy(
         self,

@@ -1,4 +1,4 @@
-"""What the areas of the web application declare, for tests that need it before an application exists."""
+"""The routes and places that the web areas declare, available without an application."""
 
 from __future__ import annotations
 

@@ -58,6 +58,6 @@ def send_all(browser):
         "substitutes": changed("/substitutes/governor", {"v:province_strategy": "office", "v:reason": REASON}),
         "rule": browser.post("/processes/repairs/rule", {"act": ["repair", "retry_incident"], **why}),
     }
-    found = {name: re.fullmatch(r"/approvals/(\d+)", answer.location or "") for name, answer in answers.items()}
-    assert all(found.values()), {name: answers[name].status_code for name in found if not found[name]}
-    return {name: int(match[1]) for name, match in found.items()}
+    matches = {name: re.fullmatch(r"/approvals/(\d+)", answer.location or "") for name, answer in answers.items()}
+    assert all(matches.values()), {name: answers[name].status_code for name in matches if not matches[name]}
+    return {name: int(match[1]) for name, match in matches.items()}

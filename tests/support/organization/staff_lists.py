@@ -1,4 +1,4 @@
-"""Lists of staff and what the register knows, written in a line each, and what taking one would do."""
+"""Builders for staff lists, register snapshots and import previews."""
 
 from __future__ import annotations
 
@@ -22,28 +22,35 @@ STRATEGY = "province_strategy@TH-52"
 ANALYST, HEAD = "นักวิเคราะห์นโยบายและแผนชำนาญการ", "หัวหน้ากลุ่มงานยุทธศาสตร์"
 
 
-def line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **said):
+def line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **fields):
     title = next((title for title in ("นางสาว", "นาง", "นาย") if name.startswith(title)), None)
-    start = said.pop("start", dt.date(2024, 10, 1))
-    known = {"email": None, "end": None, "cells": {}} | said
+    start = fields.pop("start", dt.date(2024, 10, 1))
+    known = {"email": None, "end": None, "cells": {}} | fields
     return StaffLine(
-        at=Place("บุคลากร", 2), title=title, name=name.removeprefix(title or ""), position=position, unit=unit, start=start,
+        at=Place("บุคลากร", 2),
+        title=title,
+        name=name.removeprefix(title or ""),
+        position=position,
+        unit=unit,
+        start=start,
         **known,
-    )  # fmt: skip
+    )
 
 
 def listed(*lines):
-    return StaffList([replace(one, at=Place("บุคลากร", number)) for number, one in enumerate(lines, 2)], [])
+    return StaffList([replace(staff_row, at=Place("บุคลากร", number)) for number, staff_row in enumerate(lines, 2)], [])
 
 
 def register(people=(), terms=(), offices=()):
-    there = [
+    known_offices = [
         KnownOffice(LAMPANG, UnitKind.PROVINCE, "จังหวัดลำปาง"),
         KnownOffice("TH-52-A1", UnitKind.AGENCY, "สำนักงานเกษตรจังหวัดลำปาง"),
         KnownOffice("TH-52-A2", UnitKind.AGENCY, "สำนักงานประมงจังหวัดลำปาง"),
         *offices,
     ]
-    return Register(LAMPANG, NOW, {one.code: one for one in there}, {one.id: one for one in people}, terms)
+    return Register(
+        LAMPANG, NOW, {office.code: office for office in known_offices}, {person.id: person for person in people}, terms
+    )
 
 
 def proposed(*lines, known=None, may=lambda _position: True, **choice):
@@ -59,5 +66,5 @@ def states(proposal):
 
 
 def asked(proposal, kind):
-    (question,) = [one for one in proposal.questions if one.asked is kind and not one.answer]
+    (question,) = [candidate for candidate in proposal.questions if candidate.asked is kind and not candidate.answer]
     return question

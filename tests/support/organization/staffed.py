@@ -1,4 +1,4 @@
-"""An installation with people of the register and an administrator with a real account; letters leave to a mail server."""
+"""An installation with registered people, an administrator's account and an optional mail server."""
 
 from __future__ import annotations
 
@@ -29,18 +29,18 @@ TUESDAY = "2026-11-24T09:30:00+07:00"
 
 
 class Staffed:
-    """The installation, with a clock in the test's hand."""
+    """The application, its engine and its delivery worker, with a manual clock."""
 
     def __init__(
-        self, url: str, data_dir: Path, mail: PostOffice | None = None, *, prepared: bool = False, **given: Any
+        self, url: str, data_dir: Path, mail: PostOffice | None = None, *, prepared: bool = False, **settings: Any
     ) -> None:
-        """Open it; a copy of a database that another one of these has prepared needs no administrator."""
+        """Open the installation. With `prepared`, the database already has its administrator."""
         self.clock = ManualClock(TUESDAY)
         self.mail = mail
         self.engine = install.open_engine(url, clock=self.clock)
         if mail is not None:
-            given |= {"smtp_url": mail.url, "mail_from": "plans@lampang.go.th", "site_url": SITE}
-        self.settings = Settings(database_url=url, data_dir=data_dir, secret_key="k" * 40, **given)
+            settings |= {"smtp_url": mail.url, "mail_from": "plans@lampang.go.th", "site_url": SITE}
+        self.settings = Settings(database_url=url, data_dir=data_dir, secret_key="k" * 40, **settings)
         self.app = create_app(self.settings, engine=self.engine, people=OrganizationDirectory())
         self.courier = Courier(self.engine, transports_of(self.settings), lambda: self.app, site=SITE)
         if prepared:
@@ -67,28 +67,28 @@ class Staffed:
         return browser
 
     def deliver(self) -> list[EmailMessage]:
-        """Let the worker send what is due; returns the letters that have arrived since the last time."""
+        """Send the due emails, and return only those that this call delivered."""
         assert self.mail is not None
         self.mail.empty()
         self.courier.deliver(Channel.EMAIL)
         return self.mail.messages()
 
     def account(self, person: str) -> Account | None:
-        """Return somebody's account as it stands."""
+        """Return a person's account, or None."""
         with self.engine.reading() as read:
-            found = read.session.query(Account).filter_by(person_id=person).one_or_none()
-            if found is not None:
-                read.session.expunge(found)
-            return found
+            account = read.session.query(Account).filter_by(person_id=person).one_or_none()
+            if account is not None:
+                read.session.expunge(account)
+            return account
 
 
 def code_in(letter: EmailMessage) -> str:
-    """Return the code of the link in a letter."""
+    """Return the code of the one-time link in an email."""
     body = letter.get_body(("plain",))
     assert body is not None
-    found = re.search(rf"{SITE}/begin#([A-Z0-9-]{{19}})\s", body.get_content())
-    assert found is not None
-    return found[1]
+    match = re.search(rf"{SITE}/begin#([A-Z0-9-]{{19}})\s", body.get_content())
+    assert match is not None
+    return match[1]
 
 
 def set_password(browser: Browser, code: str, password: str = PASSWORD) -> int:

@@ -1,4 +1,4 @@
-"""Real Chromium against the application on a loopback port, with axe at hand."""
+"""Runs Chromium against the application on a loopback port, and checks accessibility with axe."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ ARGUMENTS = [
 ]
 SIZES = {"desk": (1280, 800), "phone": (360, 740)}
 HOME = re.compile(r"/(tasks|first-steps)(\?|$)")
-"""Where one is after signing in: with the inbox, or with what begins an installation."""
+"""The URL after sign-in: the inbox, or the first steps of a new installation."""
 AXE = Path(__file__).resolve().parents[3] / "web" / "frontend" / "node_modules" / "axe-core" / "axe.min.js"
 AXE_ADDRESS = "/axe.js"  # beside the product: a browser fetches and compiles it once for all its pages
 BLANK = "/blank"  # beside it too: where a page waits for its next test
@@ -63,7 +63,7 @@ def launch(playwright: Playwright) -> Browser:
 
 @dataclass
 class _Site:
-    """What answers at the one address: axe, a blank page, and the application of the present test."""
+    """A WSGI application that serves axe, a blank page and the current test's application."""
 
     address: str = ""
     app: WSGIApplication | None = None
@@ -71,8 +71,8 @@ class _Site:
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         path, app = environ["PATH_INFO"], self.app
         if path == AXE_ADDRESS:
-            kept = [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")]
-            start_response("200 OK", kept)
+            headers = [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")]
+            start_response("200 OK", headers)
             return [AXE.read_bytes()]
         if path != BLANK and app is not None:
             return app(environ, start_response)
@@ -85,7 +85,7 @@ _SITE = _Site()
 
 @contextmanager
 def one_address() -> Iterator[str]:
-    """Keep a free port of this machine for one application after another: what a browser has fetched stays of use."""
+    """Serve successive applications on one port, so that the browser's cache stays valid."""
     server = make_server("127.0.0.1", 0, _SITE, threaded=True)
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.1}, daemon=True)
     thread.start()
@@ -112,7 +112,7 @@ def served(app: Flask) -> Iterator[str]:
 
 
 def _answers_whole(app: Flask) -> WSGIApplication:
-    """Close every answer before it is sent: Werkzeug's server leaves open what a browser calls off half-way."""
+    """Buffer and close every response, because Werkzeug leaves it open if the browser aborts."""
 
     def answer(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         parts = app(environ, start_response)
@@ -126,22 +126,24 @@ def _answers_whole(app: Flask) -> WSGIApplication:
 
 
 class Complaints:
-    """What a page wrote to its console: errors of scripts, refusals of the content policy."""
+    """Collects a page's script errors and console warnings, including Content Security Policy violations."""
 
     def __init__(self, page: Page) -> None:
         self.lines: list[str] = []
         page.on("pageerror", lambda error: self.lines.append(f"script: {error}"))
-        page.on("console", lambda said: self.lines.append(said.text) if said.type in {"error", "warning"} else None)
+        page.on(
+            "console", lambda message: self.lines.append(message.text) if message.type in {"error", "warning"} else None
+        )
 
     def serious(self) -> list[str]:
-        """Return them without answers of the server, which tests look at themselves."""
+        """Return the messages except failed requests, which tests check themselves."""
         return [line for line in self.lines if "Failed to load resource" not in line]
 
 
 def sign_in(page: Page, address: str, name: str = "", *, person: str = "") -> None:
-    """Sign in as whoever is called so, or has this id, and open no page: what the form sends is sent without looking at it.
+    """Sign in as the demo person with this name or id by posting the form, without opening a page.
 
-    That one click does it is tried where signing in is the question (`click_to_sign_in`).
+    Tests of the sign-in page itself use `click_to_sign_in`.
     """
     asking = page.context.request
     forms = html.fromstring(asking.get(f"{address}/sign-in").text()).forms
@@ -158,7 +160,7 @@ def sign_in(page: Page, address: str, name: str = "", *, person: str = "") -> No
 
 
 def click_to_sign_in(page: Page, address: str, name: str) -> None:
-    """Sign in with one click on whoever is called so: each position of a person has a button."""
+    """Sign in by clicking the first button with a person's name."""
     page.goto(f"{address}/sign-in")
     page.get_by_role("button", name=name).first.click()
     page.wait_for_url(HOME)
@@ -188,7 +190,7 @@ def open_editor(page: Page, address: str, draft: int) -> None:
 
 
 def select_element(page: Page, element: str) -> None:
-    """Select a step or a way on the editor's canvas; an id that none has selects nothing."""
+    """Select a step or flow on the editor's canvas. An unknown id selects nothing."""
     script = """(id) => {
       const { modeler } = window.saanphaenEditor;
       modeler.get("selection").select(modeler.get("elementRegistry").get(id));
@@ -206,7 +208,10 @@ def edit_new_draft(page: Page, address: str, office: Office, files: Mapping[str,
 
 
 def wait_until(page: Page, holds: str) -> None:
-    """Wait until a function of the page says yes; Playwright's own way evaluates text again and again, which the content policy refuses."""
+    """Wait until a JavaScript function returns true.
+
+    Playwright's own wait evaluates strings, which the Content Security Policy forbids.
+    """
     page.evaluate(
         f"""async () => {{
           const holds = {holds};
@@ -220,10 +225,10 @@ def wait_until(page: Page, holds: str) -> None:
 
 
 def violations(page: Page) -> list[str]:
-    """Return what axe finds on a page; in short, it looks at two of each kind of row, item and shape."""
+    """Return axe's findings. A sampled run checks only two of each kind of row, item and shape."""
     page.wait_for_load_state()  # a click returns before the next page has been parsed
-    found: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
-    return found
+    problems: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
+    return problems
 
 
 def overflow(page: Page) -> int:
@@ -234,26 +239,26 @@ def overflow(page: Page) -> int:
 
 
 def flaws(page: Page) -> list[str]:
-    """Return what is wrong with a page in the windows of a phone and of a desk: what axe finds, and sideways scrolling.
+    """Return axe's findings and any horizontal overflow at phone and desktop sizes.
 
-    In short, axe looks at each page in the window that it was opened in.
+    A sampled run uses axe only at the size in which the page was opened.
     """
-    opened, found = page.viewport_size, []
+    opened, problems = page.viewport_size, []
     in_both = IN_FULL or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
     for size, (width, height) in SIZES.items():
         page.set_viewport_size({"width": width, "height": height})
         if in_both or page.viewport_size == opened:
-            found += [f"{size}: {told}" for told in violations(page)]
+            problems += [f"{size}: {violation}" for violation in violations(page)]
         if (wider := overflow(page)) > 0:
-            found.append(f"{size}: {wider} pixels wider than the window")
+            problems.append(f"{size}: {wider} pixels wider than the window")
     if opened is not None:
         page.set_viewport_size(opened)
-    return found
+    return problems
 
 
 def look(page: Page, name: str) -> None:
-    """Look whether a page is accessible and within its width; with `SHOTS` its picture is kept there."""
+    """Assert that a page is accessible and fits its width. `SHOTS` names a folder for screenshots."""
     if os.environ.get("SHOTS"):
         page.screenshot(path=f"{os.environ['SHOTS']}/{name}-{page.viewport_size['width']}.png", full_page=True)
-    assert (found := violations(page)) == [], found
+    assert (problems := violations(page)) == [], problems
     assert overflow(page) <= 0

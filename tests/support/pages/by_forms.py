@@ -1,4 +1,4 @@
-"""People at the pages' own forms: they send what a page offers, with its hidden fields, and nothing else."""
+"""Simulated users who submit only the fields that a page's forms offer, including hidden ones."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ Page = html.HtmlElement
 
 
 def words(page: Page, path: str = "//main") -> str:
-    """Return what stands in some parts of a page, as one line."""
+    """Return the text at an XPath as one line."""
     return " ".join(" ".join(part.text_content() for part in page.xpath(path)).split())
 
 
 class Clerks:
-    """Everybody of an installation, each in a browser of their own."""
+    """The users of an installation, each with a separate browser."""
 
     def __init__(self, product: Product, *, with_details: bool = True) -> None:
         self.product = product
@@ -32,7 +32,7 @@ class Clerks:
         self._browsers: dict[str, Browser] = {}
 
     def read(self, office: str, address: str) -> Page:
-        """Open a page as whoever holds an office."""
+        """Open a page as the holder of a position."""
         browser = self._of(office)
         answer = (browser if self._with_details else browser.client).get(address, follow_redirects=True)
         assert answer.status_code == 200, address
@@ -42,15 +42,15 @@ class Clerks:
         """Return an open task; of the national review the one that is about a unit's plan."""
         engine = self.product.engine
         engine.run_due()
-        for found in engine.tasks(business_key=key, element_id=element):
-            known = engine.task(found.id).variables
-            plans = known.get("plans") if element != "screen" else [known.get("plan")]
+        for task in engine.tasks(business_key=key, element_id=element):
+            variables = engine.task(task.id).variables
+            plans = variables.get("plans") if element != "screen" else [variables.get("plan")]
             if not about or about in [text(mapping(plan), "unit") for plan in plans or ()]:
-                return found
+                return task
         raise AssertionError(f"no {element!r} of {key} {about}, open are {self.product.open(key)}")
 
     def take(self, key: str, element: str, about: str = "") -> tuple[str, Page]:
-        """Open a task; returns whose it is and its page."""
+        """Open a task, and return its position and its page."""
         task = self.find(key, element, about)
         office = task.candidate_groups[0]
         return office, self.read(office, f"/tasks/{task.id}")
@@ -67,10 +67,10 @@ class Clerks:
         return seen
 
     def send(self, office: str, page: Page, action: str, answers: Answers | None = None, outcome: str = "") -> Page:
-        """Fill in the form whose address ends so, and press its button; returns the page that follows.
+        """Fill in and submit the form whose URL ends in `action`, and return the next page.
 
-        An answer that is a mapping is about the row with this heading, a date fills its three fields, bytes with a name
-        are a file, and what is chosen is named by its code or by how its words begin.
+        A mapping fills the row with that heading, a date fills three fields, and a tuple of bytes and a name is a file.
+        An option is selected by its code or by the start of its label.
         """
         form = next(form for form in page.forms if form.get("action", "").endswith(action))
         files = {name: value for name, value in (answers or {}).items() if isinstance(value, tuple)}
@@ -113,8 +113,10 @@ def _put(field: Page, value: object) -> None:
     if field.get("type") == "checkbox":
         field.checked = bool(value)
     elif field.tag == "select":
-        wanted = str(value)
-        codes = [one.get("value") for one in field if one.get("value") == wanted]
-        field.value = (codes or [one.get("value") for one in field if one.text_content().startswith(wanted)])[0]
+        choice = str(value)
+        codes = [option.get("value") for option in field if option.get("value") == choice]
+        field.value = (codes or [option.get("value") for option in field if option.text_content().startswith(choice)])[
+            0
+        ]
     else:
         field.value = str(value)

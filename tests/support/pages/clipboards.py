@@ -1,4 +1,4 @@
-"""What Excel and Word for Windows put on the clipboard: both flavours, written as they write them."""
+"""Builds the HTML and plain text that Excel and Word for Windows put on the clipboard."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ _ON_COPY = """kinds => document.addEventListener("copy", event => {
 
 
 def from_excel(rows: Rows) -> Flavours:
-    """Return cells of a sheet; in plain text a cell of several lines stands in quotation marks."""
+    """Return the clipboard data for cells. In plain text, a multi-line cell is quoted."""
     plain = io.StringIO()
     csv.writer(plain, dialect="excel-tab").writerows(rows)
     cells = (
@@ -80,8 +80,8 @@ def from_word(*parts: str | Rows) -> Flavours:
 
 
 def _paragraphs(text: str) -> str:
-    """Return a paragraph for each line; what stands before a tab is the number that Word has given it."""
-    made = ""
+    """Return a paragraph for each line. Text before a tab is the paragraph's list number."""
+    markup = ""
     for number, _tab, words in (line.rpartition("\t") for line in text.split("\n")):
         wrapped = escape(words).replace(" ", "\n  ")  # Word breaks its source at spaces
         inside = (
@@ -89,8 +89,8 @@ def _paragraphs(text: str) -> str:
             if words
             else "<o:p>&nbsp;</o:p>"
         )
-        made += f"  <p class=MsoNormal>{_NUMBER.format(number) if number else ''}{inside}</p>\n"
-    return made
+        markup += f"  <p class=MsoNormal>{_NUMBER.format(number) if number else ''}{inside}</p>\n"
+    return markup
 
 
 def _flavours(program: str, body: str, plain: str) -> Flavours:

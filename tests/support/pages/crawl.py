@@ -21,7 +21,7 @@ _NOT_COUNTED = re.compile(r"\s*(--|BEGIN|COMMIT|ROLLBACK|PRAGMA|SAVEPOINT|RELEAS
 
 
 class Cost(NamedTuple):
-    """What one request for a page took."""
+    """A page's URL, SQL statement count and text."""
 
     url: str
     statements: int

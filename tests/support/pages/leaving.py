@@ -6,7 +6,7 @@ from playwright.sync_api import Dialog, Page
 
 
 def warns_on_reload(page: Page) -> bool:
-    """Reload the page, and tell whether the browser asked first. If it asks, stay on the page."""
+    """Reload the page, and return whether the browser asked first. If it asks, stay on the page."""
     events = []
 
     def stay(dialog: Dialog) -> None:

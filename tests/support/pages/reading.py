@@ -1,4 +1,4 @@
-"""What people read in the lists of their inbox."""
+"""Reads the text of the rows in task lists."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from tests.support.web import Browser
 
 
 def words_of(markup: str) -> str:
-    """Return markup as it is read."""
+    """Return the text of HTML without its tags."""
     return " ".join(unescape(re.sub(r"<[^>]+>", " ", markup)).split())
 
 
 def lines_of(browser: Browser, query: str) -> list[str]:
-    """Return step, subject and holder of each row on all pages of a list; its number and dates tell nobody what it is."""
+    """Return the step, subject and assignee of each row on all pages of a task list."""
     lines, address = [], f"/tasks?{query}"
     while address:
         page = browser.get(address).text
@@ -28,6 +28,6 @@ def lines_of(browser: Browser, query: str) -> list[str]:
 
 
 def alike(browser: Browser) -> list[str]:
-    """Return the lines that stand more than once in a list of open tasks."""
+    """Return the row texts that occur more than once in a list of open tasks."""
     lists = (Counter(lines_of(browser, f"tab={tab}")) for tab in ("mine", "takeable", "waiting"))
     return [line for counted in lists for line, times in counted.items() if times > 1]

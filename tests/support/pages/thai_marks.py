@@ -1,4 +1,4 @@
-"""Whether the marks above and below Thai letters are drawn whole, by the pixels of a screenshot."""
+"""Checks in screenshots that the marks above and below Thai letters are not clipped."""
 
 from __future__ import annotations
 

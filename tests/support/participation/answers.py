@@ -1,4 +1,4 @@
-"""The end of a round in a story that is about something else; and the diagram that answers in the rows of one form."""
+"""Shortcuts that answer a round's opinions, and variants of the consultation diagram."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from workflows.simulation.replay.opinion_answers import show_effects
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 
 
-def answer_all(engine: ProcessEngine, key: str, *said: tuple[str, str]) -> None:
+def answer_all(engine: ProcessEngine, key: str, *answers: tuple[str, str]) -> None:
     """Give the open opinions of a round these dispositions and reasons in turn."""
     with engine.unit_of_work() as uow:
         round_ = get_round(uow.session, key)
-        pairs = zip(rows_to_answer(uow.session, round_), cycle(said))
+        pairs = zip(rows_to_answer(uow.session, round_), cycle(answers))
         rows = [{"id": row["id"], "disposition": how, "reason": why} for row, (how, why) in pairs]
         keep_rows(uow.session, round_, rows, by=uow.actor.id, now=uow.now)
 
@@ -39,7 +39,7 @@ def in_one_form() -> dict[str, bytes]:
 
 
 def without_the_steps() -> dict[str, bytes]:
-    """Return a consultation whose ways lead around answering and publishing."""
+    """Return a consultation whose flows bypass answering and publishing."""
     files = bundle("consultation")
     drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")
     drawn = drawn.replace(b">=must_amend<", b">=must_amend = true<")

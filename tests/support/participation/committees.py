@@ -58,7 +58,7 @@ class Sitting:
         with office.engine.unit_of_work(office.actor("secretary")) as uow:
             save_committee(uow, office.unit, SIX_SEATS, Rules(**rules))
             self.id = meetings.plan_meeting(uow, office.unit, number, TODAY).id
-            agenda.add_waiting(uow, self.id, [one.key for one in waiting(uow, office.unit)])
+            agenda.add_waiting(uow, self.id, [pending.key for pending in waiting(uow, office.unit)])
             agenda.add_free_item(uow, self.id, "งานประจำปี", "ขอความร่วมมือ")
             meetings.call(uow, self.id)
             record_attendance(uow, self.id, Attendance([1, 2, 4], {3: "นางสาวมาลี ใจดี"}))
@@ -85,4 +85,4 @@ class Sitting:
     @property
     def waiting(self):
         with self.office.engine.reading() as read:
-            return [one.title for one in waiting(read, self.office.unit)]
+            return [pending.title for pending in waiting(read, self.office.unit)]

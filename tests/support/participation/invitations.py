@@ -58,17 +58,19 @@ def open_invitations(database_url, folder, **settings) -> Product:
 def invite_one(uow, document_id: int, secret: str) -> tuple[int, str]:
     """Give a plan a meeting without a process instance, and return its id and its invitee's code."""
     texts = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
-    held = Consultation(document_id=document_id, round=1, opened_at=uow.now, meeting_date=uow.now.date(), **texts)
-    uow.session.add(held)
+    consultation = Consultation(
+        document_id=document_id, round=1, opened_at=uow.now, meeting_date=uow.now.date(), **texts
+    )
+    uow.session.add(consultation)
     uow.session.flush()
-    add_invitee(uow, round_of(uow.session, held.id), **invented_invitees(1)[0])
-    return held.id, code_of(invitees(uow.session, held.id)[0].link, secret)
+    add_invitee(uow, round_of(uow.session, consultation.id), **invented_invitees(1)[0])
+    return consultation.id, code_of(invitees(uow.session, consultation.id)[0].link, secret)
 
 
 def links_of(product: Product, key: str = LAMPANG) -> list[str]:
     with product.engine.reading() as read:
-        found = invitees(read.session, get_round(read.session, key).id)
-        return [f"/p/i/{code_of(one.link, product.app.secret_key)}" for one in found]
+        invited = invitees(read.session, get_round(read.session, key).id)
+        return [f"/p/i/{code_of(invitee.link, product.app.secret_key)}" for invitee in invited]
 
 
 def planner(product: Product):

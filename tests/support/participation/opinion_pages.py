@@ -1,4 +1,4 @@
-"""Somebody at the pages of a register, who sends forms as a browser without scripts does."""
+"""A client that submits the forms of the opinion register without JavaScript."""
 
 from __future__ import annotations
 
@@ -26,7 +26,11 @@ class AtDesk:
 
     def send(self, page, to: str, status: int = 200, *, action: str = "", **typed):
         """Send the form of a page whose address ends in `to`, and return the page that follows."""
-        form = next(one for one in page.forms if one.method == "POST" and one.action.partition("?")[0].endswith(to))
+        form = next(
+            candidate
+            for candidate in page.forms
+            if candidate.method == "POST" and candidate.action.partition("?")[0].endswith(to)
+        )
         data = MultiDict(MultiDict(form.form_values()).to_dict(flat=False) | typed)
         return _page(self.browser.client.post(action or form.action, data=data, follow_redirects=True), status)
 

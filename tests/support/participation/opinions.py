@@ -1,4 +1,4 @@
-"""A round to test on: Lampang's written draft is before the public, and its meeting is ten days away."""
+"""Builds a consultation round in which Lampang's draft is public and the meeting is ten days away."""
 
 from __future__ import annotations
 
@@ -71,10 +71,12 @@ def uid_of(product: Product, name: str) -> str:
 
 
 def said(product: Product, *texts: str, **fields) -> list[int]:
-    """Let opinions enter, from the public site unless told; returns their ids."""
+    """Record opinions, by default from the public site, and return their ids."""
     with at_work(product) as (uow, round_):
-        given = {"way": Way.PUBLIC, "channel": "site", "given_at": uow.now} | fields
-        return [one.id for one in enter(uow.session, round_, [NewOpinion(text=text, **given) for text in texts])]
+        values = {"way": Way.PUBLIC, "channel": "site", "given_at": uow.now} | fields
+        return [
+            opinion.id for opinion in enter(uow.session, round_, [NewOpinion(text=text, **values) for text in texts])
+        ]
 
 
 def grouped(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
@@ -89,7 +91,7 @@ def grouped(product: Product, topic: str, ids, disposition: str | None = None, r
 
 def kept(product, column, ids):
     with product.engine.reading() as read:
-        return [getattr(read.session.get(Opinion, one), column) for one in ids]
+        return [getattr(read.session.get(Opinion, opinion_id), column) for opinion_id in ids]
 
 
 def corrects(product, opinion_id, text):

@@ -1,4 +1,4 @@
-"""Every page that somebody can open about a plan, found in the routes: a new one is read without being listed here."""
+"""Opens every page about a plan. The pages come from the routes, so new ones are included."""
 
 from __future__ import annotations
 
@@ -19,9 +19,11 @@ def pages_about(product: Product, who: Browser, key: str, *, open_only: bool) ->
     cycle, unit = key.split("/")
     with product.engine.reading() as read:
         steps = read.session.scalars(select(Step).where(Step.document_id.is_not(None))).all()
-        tasks = {one.element_id + str(one.actor): one.task_id for one in steps}  # of the offices that were silent, one
-        opinions = [one.task_id for one in steps if one.element_id == "give_opinion"]
-    numbers = [one.id for one in product.engine.tasks(business_key=key)] if open_only else tasks.values()
+        tasks = {
+            step.element_id + str(step.actor): step.task_id for step in steps
+        }  # of the offices that were silent, one
+        opinions = [step.task_id for step in steps if step.element_id == "give_opinion"]
+    numbers = [open_task.id for open_task in product.engine.tasks(business_key=key)] if open_only else tasks.values()
     addresses, known = [f"/plans/{key}?tab=all", *_LISTS], {"cycle": cycle, "code": cycle, "unit": unit}
     routes = product.app.url_map.bind("localhost")
     for rule in product.app.url_map.iter_rules():

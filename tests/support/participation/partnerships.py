@@ -34,11 +34,11 @@ def recorded(uow, unit, *pledges, is_public=True):
 
 
 def deliver(uow, partnership, part=None, row=0, file=None):
-    one = uow.session.get_one(type(partnership), partnership.id).commitments[row]
-    return deliveries.deliver(uow, partnership.id, one.id, proof(uow, file), part)
+    commitment = uow.session.get_one(type(partnership), partnership.id).commitments[row]
+    return deliveries.deliver(uow, partnership.id, commitment.id, proof(uow, file), part)
 
 
 def offered(uow, unit, key="offer"):
-    said = {"organisation": PARTNER, "contact": "054 000 000", "text": "ท่อส่งน้ำ", "amount": 0}
-    offer = Offer(unit=unit, key=key, about="water", about_name="ก่อสร้างฝาย", **said)
+    fields = {"organisation": PARTNER, "contact": "054 000 000", "text": "ท่อส่งน้ำ", "amount": 0}
+    offer = Offer(unit=unit, key=key, about="water", about_name="ก่อสร้างฝาย", **fields)
     return offers.receive(uow, offer, Source(f"s{key}", f"n{key}", 5, 5), words=key, has_ticket=True)

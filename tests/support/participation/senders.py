@@ -1,4 +1,4 @@
-"""Members of the public at the round of `opinions.py`: without cookies, and with tickets whose work is quickly done."""
+"""Sends opinions as a member of the public, without cookies and with a trivial proof of work."""
 
 from __future__ import annotations
 

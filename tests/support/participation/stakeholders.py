@@ -28,9 +28,13 @@ NAN_LIST = [
     [None, "รวมทั้งสิ้น 9 แห่ง"],
 ]
 _NAMES = {
-    "local": "องค์การบริหารส่วนตำบล", "regional": "สำนักงาน", "central": "ศูนย์วิจัย", "state": "วิทยาลัย",
-    "civil": "เครือข่ายสตรี", "business": "สมาคมธุรกิจ",
-}  # fmt: skip
+    "local": "องค์การบริหารส่วนตำบล",
+    "regional": "สำนักงาน",
+    "central": "ศูนย์วิจัย",
+    "state": "วิทยาลัย",
+    "civil": "เครือข่ายสตรี",
+    "business": "สมาคมธุรกิจ",
+}
 
 
 def fill_register(uow, unit, count=200):

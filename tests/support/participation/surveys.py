@@ -21,23 +21,40 @@ from workflows.simulation.replay.participation.surveys import add_survey
 
 PROBLEMS = ("ถนน, สะพาน", "น้ำ (ประปา, บาดาล)", "รายได้ต่ำกว่า 3,000 บาท", "ขยะ")
 HEADINGS = (
-    "ประทับเวลา", "ที่อยู่อีเมล", "ชื่อ-นามสกุล", "เบอร์โทรที่สะดวก", "อำเภอที่ท่านอาศัยอยู่", "ภาคส่วน", "1. ปัญหาในพื้นที่",
-    "ความพอใจ [ถนน]", "ความพอใจ [สัญญาณโทรศัพท์]", "คะแนนโดยรวม", "ข้อเสนอแนะ",
-)  # fmt: skip
+    "ประทับเวลา",
+    "ที่อยู่อีเมล",
+    "ชื่อ-นามสกุล",
+    "เบอร์โทรที่สะดวก",
+    "อำเภอที่ท่านอาศัยอยู่",
+    "ภาคส่วน",
+    "1. ปัญหาในพื้นที่",
+    "ความพอใจ [ถนน]",
+    "ความพอใจ [สัญญาณโทรศัพท์]",
+    "คะแนนโดยรวม",
+    "ข้อเสนอแนะ",
+)
 
 
 def form_rows(count, separator=", ", stamp=lambda at: f"{at.day}/{at.month}/{at.year + 543}, {at:%H:%M:%S}"):
     """Return the headings and the first replies to a form in Nan."""
     dice, rows = random.Random(1), [list(HEADINGS)]
     for number in range(count):
-        ticked = [one for one in PROBLEMS if dice.random() < 0.5] + (["ลิงบุกสวน, ช้างป่า"] if number == 3 else [])
-        rows.append([
-            stamp(dt.datetime.fromisoformat("2026-11-02 09:00:07") + dt.timedelta(minutes=47 * number)),
-            f"person{number}@example.com", f"สมปอง คนที่{number}", f"08123{number:05}",
-            dice.choice(("อ.เมือง", "ปัว", "อำเภอเวียงสา")), dice.choice(("ประชาชนทั่วไป", "ภาคเอกชน")), separator.join(ticked),
-            dice.choice(FIVE_LEVELS[1:]), dice.choice(FIVE_LEVELS), dice.randint(2, 5),
-            ("-", "ไม่มี", f"ซ่อมถนนสายที่ {number} โทร 0899876543")[number % 3],
-        ])  # fmt: skip
+        ticked = [problem for problem in PROBLEMS if dice.random() < 0.5] + (["ลิงบุกสวน, ช้างป่า"] if number == 3 else [])
+        rows.append(
+            [
+                stamp(dt.datetime.fromisoformat("2026-11-02 09:00:07") + dt.timedelta(minutes=47 * number)),
+                f"person{number}@example.com",
+                f"สมปอง คนที่{number}",
+                f"08123{number:05}",
+                dice.choice(("อ.เมือง", "ปัว", "อำเภอเวียงสา")),
+                dice.choice(("ประชาชนทั่วไป", "ภาคเอกชน")),
+                separator.join(ticked),
+                dice.choice(FIVE_LEVELS[1:]),
+                dice.choice(FIVE_LEVELS),
+                dice.randint(2, 5),
+                ("-", "ไม่มี", f"ซ่อมถนนสายที่ {number} โทร 0899876543")[number % 3],
+            ]
+        )
     return rows
 
 
@@ -60,9 +77,9 @@ def running_survey(engine, unit, secret):
 def submit(client, url, form="//main//form", **changes):
     """Send a page's form as it is shown, with some fields changed."""
     page = html.fromstring(client.get(url).text)
-    found = page.xpath(form)[0]
-    data = MultiDict(found.form_values()).to_dict(flat=False) | changes
-    return client.post(found.action or url, data=data)
+    form_element = page.xpath(form)[0]
+    data = MultiDict(form_element.form_values()).to_dict(flat=False) | changes
+    return client.post(form_element.action or url, data=data)
 
 
 def results_of(office, survey_id=1, *, invited=False):

@@ -1,4 +1,4 @@
-"""A cycle of the whole product in which bodies decide through their pages, and the rest is done for them."""
+"""A planning cycle in which reviewing bodies decide through their pages and other steps are automated."""
 
 from __future__ import annotations
 
@@ -39,16 +39,16 @@ class _Fields(HTMLParser):
 
     @override
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
+        attributes = {name: value or "" for name, value in attrs}
         if tag == "form":
-            self._inside = re.search(f"{self._action}$", given.get("action", "")) is not None
-        elif self._inside and tag == "input" and given.get("type") != "checkbox":
-            self.sent[given["name"]] = given.get("value", "")
+            self._inside = re.search(f"{self._action}$", attributes.get("action", "")) is not None
+        elif self._inside and tag == "input" and attributes.get("type") != "checkbox":
+            self.sent[attributes["name"]] = attributes.get("value", "")
         elif self._inside and tag in {"select", "textarea"}:
-            self.sent[given["name"]] = ""
-            self._select, self._area = (given["name"], "") if tag == "select" else ("", given["name"])
-        elif self._inside and tag == "option" and "selected" in given:
-            self.sent[self._select] = given["value"]
+            self.sent[attributes["name"]] = ""
+            self._select, self._area = (attributes["name"], "") if tag == "select" else ("", attributes["name"])
+        elif self._inside and tag == "option" and "selected" in attributes:
+            self.sent[self._select] = attributes["value"]
 
     @override
     def handle_data(self, data: str) -> None:
@@ -61,7 +61,7 @@ class _Fields(HTMLParser):
 
 
 def fields_of(page: TestResponse, action: str = "/complete") -> dict[str, str]:
-    """Return what a form of a page sends if nothing is touched."""
+    """Return the default values of a page's form."""
     parser = _Fields(action)
     parser.feed(page.text)
     return {name: value for name, value in parser.sent.items() if name != "csrf_token"}
@@ -87,13 +87,13 @@ class Bodies(Story):
             return commands.open_cycle(uow, new)
 
     def browser(self, office: str) -> Browser:
-        """Return the browser of whoever holds an office."""
+        """Return the browser of a position's holder."""
         if office not in self._browsers:
             self._browsers[office] = self.product.browser(self.product.holder(office).actor.id, office)
         return self._browsers[office]
 
     def pass_days(self, days: int) -> None:
-        """Let days go by; everybody signs in anew."""
+        """Advance the clock, and discard the signed-in browsers."""
         self.clock.advance(days=days)
         self._browsers.clear()
 
@@ -121,17 +121,17 @@ class Bodies(Story):
         return answer
 
     def insist(self, task: Task, asked: TestResponse, typed: Mapping[str, str]) -> TestResponse:
-        """Say that what a form has asked about is right."""
+        """Confirm the answers that a form has questioned."""
         (sure,) = html.fromstring(asked.text).xpath("//input[@name='sure']/@value")
         return self.post(task, "/complete", fields_of(asked) | dict(typed) | {"sure": sure})
 
     def decide(self, element: str, *outcomes: str, **typed: str) -> Task:
-        """Let a national body record an outcome for each of its plans, with `typed` at each."""
+        """Record a national body's outcome for each plan, adding the `typed` fields to each row."""
         task = self.task(element)
         rows = [name.removesuffix(":decision") for name in fields_of(self.page(task)) if name.endswith(":decision")]
-        said = {f"{row}:decision": outcome for row, outcome in zip(rows, outcomes, strict=True)}
-        said |= {f"{row}:{key}": value for row in rows for key, value in typed.items()}
-        answer = self.send(task, MEETING | said)
+        fields = {f"{row}:decision": outcome for row, outcome in zip(rows, outcomes, strict=True)}
+        fields |= {f"{row}:{key}": value for row in rows for key, value in typed.items()}
+        answer = self.send(task, MEETING | fields)
         assert answer.status_code == 303, answer.text
         return task
 
@@ -142,7 +142,7 @@ _left: dict[tuple[Play, ...], tuple[str, dt.datetime, dict[Path, bytes]]] = {}  
 
 @contextmanager
 def played(database_url: str, folder: Path, *plays: Play) -> Iterator[Bodies]:
-    """Open a story where these have left it; they are played for the first test, and the next ones get a copy."""
+    """Open a story in the state after `plays`. They run once, and later tests get a copy."""
     files = folder / "files"
 
     def play_all() -> None:
@@ -150,12 +150,12 @@ def played(database_url: str, folder: Path, *plays: Play) -> Iterator[Bodies]:
             story = Bodies(first, files)
             for play in plays:
                 play(story)
-            kept = {path.relative_to(files): path.read_bytes() for path in files.rglob("*") if path.is_file()}
-            _left[plays] = story.cycle, first.clock.now(), kept
+            stored_files = {path.relative_to(files): path.read_bytes() for path in files.rglob("*") if path.is_file()}
+            _left[plays] = story.cycle, first.clock.now(), stored_files
 
     fill_once(database_url, plays, play_all)
-    cycle, now, kept = _left[plays]
-    for path, content in kept.items():
+    cycle, now, stored_files = _left[plays]
+    for path, content in stored_files.items():
         if not (files / path).exists():
             (files / path).parent.mkdir(parents=True, exist_ok=True)
             (files / path).write_bytes(content)

@@ -81,11 +81,11 @@ class Province:
 def found(response, path):
     """Return the texts at an XPath."""
     nodes = html.fromstring(response.text).xpath(path)
-    return [" ".join((one if isinstance(one, str) else one.text_content()).split()) for one in nodes]
+    return [" ".join((node if isinstance(node, str) else node.text_content()).split()) for node in nodes]
 
 
 def fields_of(response):
-    """Return what the form of a task or of its confirmation page sends."""
+    """Return the form values of a task page or its confirmation page."""
     form = html.fromstring(response.text).xpath('//form[contains(@action, "/complete")]')[0]
-    pressed = {one.get("name"): one.get("value") for one in form.xpath(".//*[@data-confirm][@name]")}
+    pressed = {button.get("name"): button.get("value") for button in form.xpath(".//*[@data-confirm][@name]")}
     return {name: value or "" for name, value in form.form_values() if name != "csrf_token"} | pressed

@@ -1,4 +1,4 @@
-"""The writers of a province or a cluster at the pages of offers."""
+"""Operates the pages of project offers as the drafters of a province or cluster."""
 
 from __future__ import annotations
 
@@ -44,10 +44,10 @@ class Side:
             return queries.working_copy(read, self.key)
 
     def ask_for(self, uid: str, baht: int, at: int = 0) -> None:
-        one = self.content().parts(uid, Activity)[at]
+        activity = self.content().parts(uid, Activity)[at]
         with self.product.engine.unit_of_work(self.actor) as uow:
-            body = replace(one.body, money=(Money(year=2028, satang=baht * 100),))
-            commands.change(uow, self.key, one.uid, body, revision=one.revision)
+            body = replace(activity.body, money=(Money(year=2028, satang=baht * 100),))
+            commands.change(uow, self.key, activity.uid, body, revision=activity.revision)
 
     def offer(self, *uids: str, **typed: object) -> int:
         """Return the id of the newest offer."""
@@ -66,21 +66,21 @@ class Side:
         return answer.status_code, answer.text
 
     def reads(self, path: str, below: object = "") -> list[str]:
-        """Return what a page says; one that is asked for its search orders the search for duplicates, as its script does."""
+        """Return the texts at an XPath. If it concerns the duplicate search, also start that search."""
         address = f"{self.offers}/{below}".rstrip("/")
-        found = at(self.browser, address, path)
+        texts = at(self.browser, address, path)
         for order in (
             at(self.browser, address, "//*[@id='seeking']//@hx-post") if "hx-get" in path or SEEKING in path else ()
         ):
             assert self.browser.post(order, {}, headers={"HX-Request": "true"}).status_code == 204
-        return found
+        return texts
 
     def inputs(self) -> list[tuple[str, str, list[str]]]:
-        """Return what a cluster's page says that each province has sent."""
+        """Return each province's input as the cluster's page shows it."""
         page = html.fromstring(self.browser.get(f"/plans/{self.key}?tab=data").text)
         return [
-            (one[0].text.strip().removeprefix("จังหวัด"), one[0][0].text_content().strip(), one.xpath("ul/li/text()"))
-            for one in page.xpath("//*[@class='data-rows']/li")
+            (row[0].text.strip().removeprefix("จังหวัด"), row[0][0].text_content().strip(), row.xpath("ul/li/text()"))
+            for row in page.xpath("//*[@class='data-rows']/li")
         ]
 
     def to_the_meeting(self, write: Callable[[], None], patch: pytest.MonkeyPatch) -> Iterator[tuple[str, Browser]]:
@@ -102,4 +102,5 @@ class Side:
         return len(at(self.browser, f"/plans/{self.key}/findings?kind=left_of_offer", "//li[@data-finding]"))
 
     def told(self) -> str:
+        """Return the text of the notifications page."""
         return " ".join(at(self.browser, "/notifications", "//main"))

@@ -65,7 +65,7 @@ class LoneOffice:
         self.cycle = f"FY2571-{'REV' if kind is CycleKind.REVISION else 'NEW'}"
         self.key = f"{self.cycle}/{unit}"
         roles = ROLES["TH-55" if unit.startswith("TH-") else "NU2"]
-        self.positions = {"admin": "system_admin@TH"} | {who: f"{role}@{unit}" for who, role in roles.items()}
+        self.positions = {"admin": "system_admin@TH"} | {person: f"{role}@{unit}" for person, role in roles.items()}
         fill_once(url, ("lone office", unit, kind, serves), lambda: self._prepare(url, kind, serves or unit))
         self.engine = install.open_engine(url, clock=self.clock)
         self.store = DirectoryStore(data_dir / "files")
@@ -117,9 +117,9 @@ class LoneOffice:
         return sorted(task.element_id for task in self.engine.tasks() if task.element_id != "record_cluster_letter")
 
     def task(self, element):
-        found = self.engine.tasks(element_id=element)
-        assert found, f"no {element}, open are {self.open()}"
-        return self.engine.task(found[0].id)
+        tasks = self.engine.tasks(element_id=element)
+        assert tasks, f"no {element}, open are {self.open()}"
+        return self.engine.task(tasks[0].id)
 
     def do(self, person, element, outcome=None, **answers):
         """Complete a task online."""

@@ -1,4 +1,4 @@
-"""A plan that comes to its signature with a past."""
+"""Builds a plan that was returned twice before its signature."""
 
 from __future__ import annotations
 

@@ -53,12 +53,12 @@ def section(*, landscape: bool) -> str:
 
 
 def _list(key: int, *levels: tuple[str, str], start: int = 1) -> str:
-    each = (
+    level_elements = (
         f'<w:lvl w:ilvl="{at}"><w:start w:val="{start}"/><w:numFmt w:val="{way}"/><w:lvlText w:val="{text}"/>'
         f'<w:pPr><w:ind w:left="{500 * (at + 1)}" w:hanging="500"/></w:pPr></w:lvl>'
         for at, (way, text) in enumerate(levels)
     )
-    return f'<w:abstractNum w:abstractNumId="{key}">{"".join(each)}</w:abstractNum>'
+    return f'<w:abstractNum w:abstractNumId="{key}">{"".join(level_elements)}</w:abstractNum>'
 
 
 NUMBERING = (
@@ -81,15 +81,26 @@ def _budget_table() -> str:
     down, header = _cell("", _DOWN), "<w:trPr><w:tblHeader/></w:trPr>"
     weirs = p("ก่อสร้างฝายชะลอน้ำ") + item("สำรวจและออกแบบ", 2) + item("ก่อสร้าง 12 แห่ง", 2)
     rows = (
-        (header, head("ที่", _START), head("โครงการ", _START), head("งบประมาณ (บาท)", span=5), head("รวม", _START),
-         head("หน่วยงาน", _START)),
+        (
+            header,
+            head("ที่", _START),
+            head("โครงการ", _START),
+            head("งบประมาณ (บาท)", span=5),
+            head("รวม", _START),
+            head("หน่วยงาน", _START),
+        ),
         (header, down, down, *(head(str(year)) for year in range(2571, 2576)), down, down),
         (*map(_cell, ("1", weirs, *["1,200,000"] * 5, "6,000,000")), _cell("โครงการชลประทานจังหวัด", _START)),
-        (_cell("2"), _cell("ขุดลอกอ่างเก็บน้ำ"), _cell("5,000,000", span=2), *map(_cell, ("400,000", "-", "-", "5,400,000")),
-         down),
+        (
+            _cell("2"),
+            _cell("ขุดลอกอ่างเก็บน้ำ"),
+            _cell("5,000,000", span=2),
+            *map(_cell, ("400,000", "-", "-", "5,400,000")),
+            down,
+        ),
         tuple(map(_cell, ("3", "ระบบน้ำหยดในแปลงเกษตร", *["300,000"] * 5, "1,500,000", "สำนักงานเกษตรจังหวัด"))),
         (head("รวมทั้งสิ้น", span=7), _cell("12,900,000"), _cell("")),
-    )  # fmt: skip
+    )
     sides = ("top", "left", "bottom", "right", "insideH", "insideV")
     borders = "".join(f'<w:{side} w:val="single" w:sz="4"/>' for side in sides)
     grid = "".join(f'<w:gridCol w:w="{width}"/>' for width in WIDTHS)
@@ -106,13 +117,24 @@ def thai_chapter() -> bytes:
     )
     file = document(
         p("บทที่ ๑ การบริหารจัดการน้ำ", style=1),
-        p("จังหวัดมีพื้นที่ 12,534 กม.", r("2", RAISED), " ส่วนใหญ่อยู่", r("นอกเขตชลประทาน", BOLD), footnote,
-          " และมีฝุ่น PM", r("2.5", LOWERED), " สูงในฤดูแล้ง ดูข้อมูลได้ที่",
-          f'<w:hyperlink r:id="link">{r("คลังข้อมูลน้ำ")}</w:hyperlink>'),
+        p(
+            "จังหวัดมีพื้นที่ 12,534 กม.",
+            r("2", RAISED),
+            " ส่วนใหญ่อยู่",
+            r("นอกเขตชลประทาน", BOLD),
+            footnote,
+            " และมีฝุ่น PM",
+            r("2.5", LOWERED),
+            " สูงในฤดูแล้ง ดูข้อมูลได้ที่",
+            f'<w:hyperlink r:id="link">{r("คลังข้อมูลน้ำ")}</w:hyperlink>',
+        ),
         p(picture("map.png", alt="แผนที่สามอำเภอและลำน้ำสายหลัก"), said=CENTRED),
         p("ภาพที่ ๒ แผนที่ลุ่มน้ำของจังหวัด", said=CENTRED),
         p("ที่มา: สำนักงานจังหวัด", said=CENTRED),
-        item("เพิ่มแหล่งน้ำต้นทุน", 1), item("พื้นที่ต้นน้ำ", 1, 1), item("ฟื้นฟูป่า", 1, 2), item("สร้างฝาย", 1, 2),
+        item("เพิ่มแหล่งน้ำต้นทุน", 1),
+        item("พื้นที่ต้นน้ำ", 1, 1),
+        item("ฟื้นฟูป่า", 1, 2),
+        item("สร้างฝาย", 1, 2),
         item("พื้นที่ราบ", 1, 1),
         p("ทั้งนี้ ให้เริ่มจาก", r("ตำบลที่แล้งซ้ำซาก", '<w:u w:val="single"/>'), endnote),
         item("ใช้น้ำอย่างประหยัด", 1),
@@ -120,13 +142,15 @@ def thai_chapter() -> bytes:
         p("ตารางที่ ", f'<w:fldSimple w:instr=" SEQ Table ">{r("3")}</w:fldSimple>', " โครงการและงบประมาณด้านน้ำ"),
         _budget_table(),
         p("ที่มา: โครงการชลประทานจังหวัด", said=section(landscape=True)),
-        p("ขั้นตอนที่ยังต้องดำเนินการ"), item("รับฟังความคิดเห็น", 3), item("เสนอขอรับงบประมาณ", 3),
+        p("ขั้นตอนที่ยังต้องดำเนินการ"),
+        item("รับฟังความคิดเห็น", 3),
+        item("เสนอขอรับงบประมาณ", 3),
         section(landscape=False),
         related={"map.png": map_png(), "link": LINK},
         numbering=NUMBERING,
         footnotes=_notes("footnote", "ข้อมูล ณ วันที่ 30 กันยายน 2569"),
         endnotes=_notes("endnote", "ประสบภัยแล้งสามปีติดต่อกัน"),
-    )  # fmt: skip
+    )
     return rewritten(file, (b"<w:t>", b'<w:t xml:space="preserve">'))
 
 

@@ -28,7 +28,7 @@ def added(product: Product, body: Body, parent: str | None = None) -> str:
 
 def chapter(name: str, *texts: str) -> Section:
     """Return a chapter with these paragraphs."""
-    return Section(name=name, blocks=tuple(Block(id=f"p{n}", runs=(Run(text=one),)) for n, one in enumerate(texts)))
+    return Section(name=name, blocks=tuple(Block(id=f"p{n}", runs=(Run(text=text),)) for n, text in enumerate(texts)))
 
 
 def content_of(product: Product) -> Content:
@@ -43,8 +43,10 @@ def texts_of(product: Product, uid: str) -> list[str]:
 
 
 def form_in(page: TestResponse, ending: str) -> dict[str, Any]:
-    """Return what the first form of a page sends whose address ends so."""
-    form = next(one for one in html.fromstring(page.text).forms if (one.action or "").endswith(ending))
+    """Return the values of the first form whose URL ends in `ending`."""
+    form = next(
+        candidate for candidate in html.fromstring(page.text).forms if (candidate.action or "").endswith(ending)
+    )
     return {name: value.removeprefix("\n") for name, value in form.form_values() if name != "csrf_token"}
 
 
@@ -61,6 +63,6 @@ def type_after(page: Page, paragraph: int, text: str) -> None:
 
 
 def save(page: Page, state: str = "บันทึกแล้ว") -> None:
-    """Let the page save now, and wait for what it then says."""
+    """Trigger autosave, and wait for the given status text."""
     page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")  # as on a look at another window
     expect(page.locator("[data-state]")).to_contain_text(state)

@@ -32,7 +32,7 @@ def in_force(engine, key="plan"):
 
 
 def days_of(files):
-    steps = {one.id: one for one in DiagramSteps(files["plan.bpmn"]).steps()}
+    steps = {step.id: step for step in DiagramSteps(files["plan.bpmn"]).steps()}
     return [int(steps[key].settings["due"].strip('="').split(":")[1]) for key in STEPS]
 
 
@@ -54,7 +54,7 @@ def approve(engine, draft_id):
 def with_renamed_task(files, key, name):
     """Rename the first user task of a process."""
     diagram = DiagramSteps(files[f"{key}.bpmn"])
-    diagram.rename(next(one.id for one in diagram.steps() if one.settings.get("form")), name)
+    diagram.rename(next(step.id for step in diagram.steps() if step.settings.get("form")), name)
     return {**files, f"{key}.bpmn": diagram.written()}
 
 

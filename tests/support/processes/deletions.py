@@ -17,8 +17,8 @@ def deletable(diagram: bytes) -> tuple[list[str], list[str]]:
 def without(diagram: bytes, *ids: str) -> bytes:
     """Return the diagram without these elements and everything that is attached to them. The gaps stay open."""
     root, gone = etree.fromstring(diagram), set(ids)
-    while found := [one for one in root.iter("{*}*") if gone.intersection(map(one.get, ("id", *_ENDS)))]:
-        for element in found:
+    while attached := [node for node in root.iter("{*}*") if gone.intersection(map(node.get, ("id", *_ENDS)))]:
+        for element in attached:
             gone.update(element.xpath(".//@id"))
             element.getparent().remove(element)
     for reference in list(root.iter(*_REFERENCES)):

@@ -35,21 +35,21 @@ def faults(content: bytes) -> list[str]:
     board = board_of(content)
     shapes = board.drawing.shapes
     steps = {key: grown(shape, -1) for key, shape in shapes.items() if not shape.kind}
-    found = [
+    problems = [
         f"{first} lies on {second}"
         for first, second in combinations(steps, 2)
         if steps[first].meets(steps[second]) and board.hosts.get(first) != second and board.hosts.get(second) != first
     ]
     for flow, line in board.drawing.edges.items():
         for start, end in pairwise(line):
-            found += [f"{flow} crosses {key}" for key, shape in steps.items() if crosses(start, end, shape)]
+            problems += [f"{flow} crosses {key}" for key, shape in steps.items() if crosses(start, end, shape)]
             if start[0] != end[0] and start[1] != end[1]:
-                found.append(f"{flow} is slanted")
+                problems.append(f"{flow} is slanted")
         for key, point in zip(board.ends[flow], (line[0], line[-1]), strict=True):
             if not grown(shapes[key], 1).holds(Shape(*point, 0, 0)):
-                found.append(f"{flow} does not reach {key}")
+                problems.append(f"{flow} does not reach {key}")
     for frame in etree.fromstring(content).iter("{*}lane", "{*}subProcess"):
         members = (child.get("id") or child.text for child in frame)
         area = shapes[frame.get("id")]
-        found += [f"{key} is outside its frame" for key in members if key in steps and not area.holds(steps[key])]
-    return found
+        problems += [f"{key} is outside its frame" for key in members if key in steps and not area.holds(steps[key])]
+    return problems

@@ -1,4 +1,4 @@
-"""An example of each finding for the test of remedies, and what somebody answers where the remedy asks."""
+"""An example diagram for each validation finding, and the input that its suggested fix asks for."""
 
 from __future__ import annotations
 
@@ -73,43 +73,108 @@ IN_FORCE = {
     "p.bpmn": bpmn_file(
         XOR.replace("Gateway ", 'Gateway default="x_b" ').replace(line("s", "x"), line("s", "y", "x"))
         + f'<bpmn:userTask id="y"><bpmn:extensionElements>{GIVER}{GIVES.decode()}</bpmn:extensionElements></bpmn:userTask>'
-        + flow("x", "a", "=total = 1") + flow("x", "b") + line("a", "e") + line("b", "e")
+        + flow("x", "a", "=total = 1")
+        + flow("x", "b")
+        + line("a", "e")
+        + line("b", "e")
     )
-}  # fmt: skip
+}
 """The version with which an example is compared."""
 THREE_WAYS = bpmn_file(
-    S + E + '<bpmn:exclusiveGateway id="g" default="g_t"/><bpmn:manualTask id="a"/><bpmn:manualTask id="b"/><bpmn:manualTask id="t"/>'
-    + line("s", "g", "t", "e") + flow("g", "a", "=true") + flow("g", "b", "=false") + line("b", "t") + line("a", "t")
-)  # fmt: skip
+    S
+    + E
+    + '<bpmn:exclusiveGateway id="g" default="g_t"/><bpmn:manualTask id="a"/><bpmn:manualTask id="b"/><bpmn:manualTask id="t"/>'
+    + line("s", "g", "t", "e")
+    + flow("g", "a", "=true")
+    + flow("g", "b", "=false")
+    + line("b", "t")
+    + line("a", "t")
+)
 """The version before a task was put on one of its three ways to a step."""
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
-    ("step_on_one_way", "x", THREE_WAYS.replace(line("a", "t").encode(), (f'<bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("a", "x", "t")).encode())),
+    (
+        "step_on_one_way",
+        "x",
+        THREE_WAYS.replace(
+            line("a", "t").encode(),
+            (f'<bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("a", "x", "t")).encode(),
+        ),
+    ),
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
     ("role_without_tasks", "x", settings("userTask", _for("auditor@TH") + FORM)),
-    ("role_without_authority", "x", bpmn_file(S + E + f'<bpmn:userTask id="x">{ext(_for("nesdc@TH") + FORM)}</bpmn:userTask><bpmn:serviceTask id="y">{SCREENED}</bpmn:serviceTask>' + line("s", "x", "y", "e"))),
+    (
+        "role_without_authority",
+        "x",
+        bpmn_file(
+            S
+            + E
+            + f'<bpmn:userTask id="x">{ext(_for("nesdc@TH") + FORM)}</bpmn:userTask><bpmn:serviceTask id="y">{SCREENED}</bpmn:serviceTask>'
+            + line("s", "x", "y", "e")
+        ),
+    ),
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
-    ("unit_fixed", "x", bpmn_file(S + E + f'<bpmn:userTask id="t">{ext(_for("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("s", "t", "x", "e"))),
+    (
+        "unit_fixed",
+        "x",
+        bpmn_file(
+            S
+            + E
+            + f'<bpmn:userTask id="t">{ext(_for("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>'
+            + line("s", "t", "x", "e")
+        ),
+    ),
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
-    ("answer_may_be_blank", "y", IN_FORCE["p.bpmn"].replace(GIVES, b"").replace(b"=total = 1", b"=string length(a) = 1 or a &gt; &quot;m&quot;")),
+    (
+        "answer_may_be_blank",
+        "y",
+        IN_FORCE["p.bpmn"].replace(GIVES, b"").replace(b"=total = 1", b"=string length(a) = 1 or a &gt; &quot;m&quot;"),
+    ),
     ("answers_not_collected", "x", node("userTask", ASKS + FOR_EACH)),
-    ("outcome_not_recordable", "x", bpmn_file(S + E + f'<bpmn:userTask id="x">{SCREENS}</bpmn:userTask><bpmn:serviceTask id="y">{RECORDS}</bpmn:serviceTask>' + line("s", "x", "y", "e"))),
+    (
+        "outcome_not_recordable",
+        "x",
+        bpmn_file(
+            S
+            + E
+            + f'<bpmn:userTask id="x">{SCREENS}</bpmn:userTask><bpmn:serviceTask id="y">{RECORDS}</bpmn:serviceTask>'
+            + line("s", "x", "y", "e")
+        ),
+    ),
     ("outcomes_alike", "x", _asking("g-agreed")),
     ("outcome_without_way", "x", _asking("g-back")),
-    ("outcome_without_way", "x", _asking("g-down").replace(line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode())),
+    (
+        "outcome_without_way",
+        "x",
+        _asking("g-down").replace(
+            line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode()
+        ),
+    ),
     ("roles_alike", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM)),
     ("result_gone", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
     ("answer_gone", "y", IN_FORCE["p.bpmn"].replace(GIVER.encode(), WHOLE.encode())),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
-    ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
-    ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
+    (
+        "answer_without_role",
+        "x",
+        settings(
+            "userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM
+        ),
+    ),
+    (
+        "other_answer_without_role",
+        "x",
+        settings(
+            "userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM
+        ),
+    ),
     ("task_without_form", "x", settings("userTask", _for("governor@TH-52"))),
     ("step_of_nobody", "x", node("task")),
     ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.other"/>')),
     ("similar_job_type", "x", settings("serviceTask", '<zeebe:taskDefinition type="plan.opne"/>')),
     ("unknown_due_step", "x", settings("userTask", WHOLE + '<zeebe:taskSchedule dueDate="cycle:other"/>')),
     ("buddhist_year", "x", catch(timer("timeDate", "2570-01-01T00:00:00+07:00"))),
-]  # fmt: skip
+]
 X = '<bpmn:task id="x"/>'
 THROWS = (
     '<bpmn:subProcess id="y"><bpmn:startEvent id="ys"/><bpmn:endEvent id="x"><bpmn:errorEventDefinition errorRef="{}"/></bpmn:endEvent>'
@@ -135,7 +200,7 @@ def _pools(between: str = "", second: str = SECOND) -> bytes:
 
 
 def _plain(data: bytes) -> bytes:
-    """The same file as a tool writes it that knows nothing of Camunda 8."""
+    """Return the file without its Camunda 8 markup."""
     for part in (FOR_CAMUNDA_8, ROOTS, 'xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"'):
         data = data.replace(part.encode(), b"")
     return data
@@ -143,7 +208,14 @@ def _plain(data: bytes) -> bytes:
 
 INSTEAD: list[tuple[str, str | None, bytes]] = [
     ("bad_attribute", "x", node("task", attributes='startQuantity="0"')),
-    ("bad_attribute", "x", node("task", '<bpmn:standardLoopCharacteristics loopMaximum="0"><bpmn:loopCondition>=a</bpmn:loopCondition></bpmn:standardLoopCharacteristics>')),
+    (
+        "bad_attribute",
+        "x",
+        node(
+            "task",
+            '<bpmn:standardLoopCharacteristics loopMaximum="0"><bpmn:loopCondition>=a</bpmn:loopCondition></bpmn:standardLoopCharacteristics>',
+        ),
+    ),
     ("pool_not_executed", "q", _pools(second="").replace(b'"q" isExecutable="true"', b'"q"')),
     ("pool_not_executed", "q", _pools().replace(b'"q" isExecutable="true"', b'"q"')),
     ("way_stops", "x", bpmn_file(S + X + E + line("s", "x") + line("s", "e"))),
@@ -151,15 +223,27 @@ INSTEAD: list[tuple[str, str | None, bytes]] = [
     ("link_name_missing", "x", links(throw="x", catch="y").replace(b' name="l"', b"", 1)),
     ("link_dangling", "x", links(throw="x", catch="y").replace(b' name="l"', b' name="k"', 1)),
     ("code_missing", "x", bpmn_file(S + THROWS.format("D") + E + CAUGHT + line("s", "y", "e"), roots=ROOTS)),
-]  # fmt: skip
-"""In the place of cases that have a second fault, which shows only when the first is mended."""
+]
+"""Replacements for cases with a second fault that appears only after the first is fixed."""
 MORE: list[tuple[str, str | None, bytes]] = [
     ("no_start", "q", _pools(second="")),
     ("no_end", "p", bpmn_file(S + X + line("s", "x"))),
     ("error_uncaught", "x", bpmn_file(S + THROWS.format("E") + E + line("s", "y", "e"), roots=ROOTS)),
-    ("sub_process_start", "y", node("subProcess", f'<bpmn:startEvent id="y">{timer("timeDuration", "P1D")}</bpmn:startEvent><bpmn:endEvent id="z"/>' + line("y", "z"))),
+    (
+        "sub_process_start",
+        "y",
+        node(
+            "subProcess",
+            f'<bpmn:startEvent id="y">{timer("timeDuration", "P1D")}</bpmn:startEvent><bpmn:endEvent id="z"/>'
+            + line("y", "z"),
+        ),
+    ),
     ("event_position", "x", node("intermediateThrowEvent", timer("timeDuration", "P1D"))),
-    ("error_non_interrupting", "b", mid(X + boundary("<bpmn:errorEventDefinition/>", "b", 'cancelActivity="false"', host="x") + line("b", "e"))),
+    (
+        "error_non_interrupting",
+        "b",
+        mid(X + boundary("<bpmn:errorEventDefinition/>", "b", 'cancelActivity="false"', host="x") + line("b", "e")),
+    ),
     ("name_too_long", "x", node("task", attributes=f'name="{"n" * 3000}"')),
     ("lane_reference", "l2", mid(LANES.format("gone") + X)),
     ("setting_without_effect", "x", mid('<bpmn:task id="x" c:jobPriority="5"/>', head=OTHER)),
@@ -168,39 +252,90 @@ MORE: list[tuple[str, str | None, bytes]] = [
     ("message_flow_inside", "mf", _pools('<bpmn:messageFlow id="mf" sourceRef="x" targetRef="one"/>')),
     ("message_flow_end", "mf", _pools('<bpmn:messageFlow id="mf" sourceRef="qs" targetRef="x"/>')),
     ("flow_between_pools", "qs_x", _pools(second=SECOND + line("qs", "x"))),
-    ("default_with_condition", "x_b", bpmn_file(XOR.replace("Gateway ", 'Gateway default="x_b" ') + flow("x", "a", "=c") + flow("x", "b", "=d") + line("a", "e") + line("b", "e"))),
+    (
+        "default_with_condition",
+        "x_b",
+        bpmn_file(
+            XOR.replace("Gateway ", 'Gateway default="x_b" ')
+            + flow("x", "a", "=c")
+            + flow("x", "b", "=d")
+            + line("a", "e")
+            + line("b", "e")
+        ),
+    ),
     ("duplicate_process", "twice", bpmn_file(S + E + line("s", "e"), process_id="twice")),
     ("duplicate_process", "twice", _pools().replace(b'"q"', b'"twice"')),
-    ("assumed_condition", "x_a", _plain(bpmn_file(XOR + flow("x", "a") + flow("x", "b", "=d") + line("a", "e") + line("b", "e")))),
-    ("assumed_executable", "p", _plain(mid('<bpmn:userTask id="x" f:assignee="a"/>', head='xmlns:f="http://flowable.org/bpmn"')).replace(b' isExecutable="true"', b"")),
+    (
+        "assumed_condition",
+        "x_a",
+        _plain(bpmn_file(XOR + flow("x", "a") + flow("x", "b", "=d") + line("a", "e") + line("b", "e"))),
+    ),
+    (
+        "assumed_executable",
+        "p",
+        _plain(mid('<bpmn:userTask id="x" f:assignee="a"/>', head='xmlns:f="http://flowable.org/bpmn"')).replace(
+            b' isExecutable="true"', b""
+        ),
+    ),
     ("named_by_id", "x", _plain(node("serviceTask"))),
     ("starts_of_one_run", "x", bpmn_file(BY_TWO + E + line("s", "e") + line("x", "e"), roots=ONE_KEY)),
-]  # fmt: skip
+]
 OTHER_FILES = {"duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"), process_id="twice")}}
-"""By rule: what else the bundle holds."""
+"""Further files of the deployment, by rule."""
 SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
-    "step_of_nobody": ["replace-with-manual-task"], "outcome_not_recordable": ["g-back"], "call_recursion": [None], "name_too_long": ["n"], "role_without_authority": ["central_team"],
+    "step_of_nobody": ["replace-with-manual-task"],
+    "outcome_not_recordable": ["g-back"],
+    "call_recursion": [None],
+    "name_too_long": ["n"],
+    "role_without_authority": ["central_team"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
-    "answer_gone": ["h"], "answer_may_be_blank": ["f"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""], "unit_fixed": [""],
-    "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
-    "code_missing": ["E9"], "code_not_literal": ["E9"],
+    "answer_gone": ["h"],
+    "answer_may_be_blank": ["f"],
+    "link_name_missing": ["l"],
+    "link_dangling": ["l"],
+    "start_key_unused": [""],
+    "unit_fixed": [""],
+    "message_name_missing": ["own", ["message-key", None]],
+    "start_name_not_literal": ["own"],
+    "signal_missing": ["s"],
+    "code_missing": ["E9"],
+    "code_not_literal": ["E9"],
     "timer_unknown_zone": ["2026-10-01T09:00:00+07:00"],
-    "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
-    "buddhist_year": ["2027-01-01T00:00:00+07:00"], "timer_before_due": ["2027-03-30T00:00:00+07:00"],
-    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language", "result_gone"), ("=true",)),
-    "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
-    "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],
+    "timer_syntax": ["P5D"],
+    "timer_without_zone": ["2026-10-01T09:00:00+07:00"],
+    "timer_cron": ["0 0 9 * * MON-FRI"],
+    "buddhist_year": ["2027-01-01T00:00:00+07:00"],
+    "timer_before_due": ["2027-03-30T00:00:00+07:00"],
+    **dict.fromkeys(
+        ("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language", "result_gone"),
+        ("=true",),
+    ),
+    "vendor_expression": ["a"],
+    "expression_translated": ["a"],
+    "mapping_target": ["a"],
+    "retries": ["๓ ครั้ง"],
+    "priority": [" ๕๐"],
+    "result_variable_missing": ["r"],
+    "decision_missing": [None, ["result", "r"]],
     "answers_not_collected": ["all", ["multiInstance-outputElement", "=a"]],
-    "script_missing": SCRIPT, "foreign_script": SCRIPT, "multi_instance_source": ["=a"], "cardinality": ["=a"],
-}  # fmt: skip
+    "script_missing": SCRIPT,
+    "foreign_script": SCRIPT,
+    "multi_instance_source": ["=a"],
+    "cardinality": ["=a"],
+}
 """By rule: what is put into the field that opens (None: another choice), `[field, value]`, or an entry of the menu."""
 
 
 def examples() -> Iterator[tuple[str, str | None, bytes]]:
     """Yield rule, element, and a diagram that is drawn."""
     replaced = {rule for rule, _element, _data in INSTEAD}
-    for rule, element_id, data in (*(one for one in CASES if one[0] not in replaced), *INSTEAD, *MORE, *OF_THE_DOMAIN):
+    for rule, element_id, data in (
+        *(case for case in CASES if case[0] not in replaced),
+        *INSTEAD,
+        *MORE,
+        *OF_THE_DOMAIN,
+    ):
         drawn = with_layout(data) if rule != "no_process" else data
         if b"nobody" in drawn:  # settings of another namespace, under a prefix that the editor needs for its own
             drawn = drawn.replace(b"zeebe:", b"other:").replace(b":zeebe=", b":other=")

@@ -1,4 +1,4 @@
-"""Plays a process of ready pieces to its end: everybody answers, and three months go by."""
+"""Runs a process made of the editor's building blocks for three months, answering every task."""
 
 from __future__ import annotations
 
@@ -36,12 +36,15 @@ class Weekdays:
 
 
 def play_pieces(files: Mapping[str, bytes], first: str = "approve") -> tuple[InstanceState, set[str]]:
-    """Return the state in the end and the tasks that nobody was asked; each is answered so first, then approved."""
-    asked: list[str] = []
+    """Return the final state and the tasks that never opened.
+
+    Each task gets the outcome `first` once, and is approved after that.
+    """
+    opened_steps: list[str] = []
 
     def answer(step: str, _variables: Mapping[str, object]) -> Mapping[str, object]:
-        asked.append(step)
-        return {**EVERYTHING, "outcome": first if asked.count(step) == 1 else "approve"}
+        opened_steps.append(step)
+        return {**EVERYTHING, "outcome": first if opened_steps.count(step) == 1 else "approve"}
 
     diagram = next(content for name, content in files.items() if name.endswith(".bpmn"))
     tasks = [step.id for step in DiagramSteps(diagram).steps() if step.kind is ElementKind.USER_TASK]
@@ -51,4 +54,4 @@ def play_pieces(files: Mapping[str, bytes], first: str = "approve") -> tuple[Ins
     )
     for _month in range(3):
         play.forward(days=31)
-    return play.state, set(tasks) - set(asked)
+    return play.state, set(tasks) - set(opened_steps)

@@ -1,4 +1,4 @@
-"""Puts runs right as an administrator does on the page: looks first, gives a reason, or asks a second one."""
+"""Repairs process instances through the administrator's pages."""
 
 from __future__ import annotations
 
@@ -11,18 +11,18 @@ WHY = "แนบไฟล์ผิดฉบับ"
 
 
 def hidden(page: str) -> dict[str, str]:
-    """Return what a page has seen, as its form sends it."""
+    """Return the hidden `seen` and `revision` fields of a page."""
     return dict(re.findall(r'type="hidden" name="(seen|revision)" value="([^"]*)"', page))
 
 
 def chosen(office: Office, run: str, act: str, **more: str) -> dict[str, Any]:
-    """Choose what is to be done with all that is open."""
+    """Return the form values that apply an action to all tokens of an instance."""
     tokens = [token.id for token in office.engine.tokens(run)]
     return {"act": act, "token": tokens, **more}
 
 
 def put_right(browser: Browser, office: Office, run: str, act: str, **more: str) -> Any:
-    """Look at what would happen, then do it, as somebody does on the page."""
+    """Preview a repair, then submit it with a reason."""
     address, form = f"/processes/runs/{run}/repair", chosen(office, run, act, **more)
     seen = browser.post(address, {**form, "do": "preview"})
     assert seen.status_code == 200, seen.text

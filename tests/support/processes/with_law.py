@@ -1,4 +1,4 @@
-"""A small plan with a step that the law asks for."""
+"""A small process with a legally required step."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ LAW = "พ.ร.ฎ. พ.ศ. 2565 มาตรา 14"
 
 
 def files_of(plan: Any, *, drawn: bool = False) -> dict[str, bytes]:
-    """Return a plan that is built with its form, which has no outcome that would need a way."""
+    """Return the files of a process, with a form that has no outcome field."""
     return {
         "plan.bpmn": with_layout(plan.xml()) if drawn else plan.xml(),
         "decide.form": json.dumps({**DECIDE_FORM, "components": DECIDE_FORM["components"][:1]}).encode(),
@@ -23,7 +23,7 @@ def files_of(plan: Any, *, drawn: bool = False) -> dict[str, bytes]:
 
 
 def lawful(*, resolution: bool = True, groups: str = GOVERNOR) -> dict[str, bytes]:
-    """Return a resolution, which is marked, and a signature; or the signature alone."""
+    """Return a process with a legally required resolution and a signature, or only the signature."""
     plan = process("plan", "จัดทำแผน").start()
     if resolution:
         plan.user_task("resolve", name="มติ", groups=GOVERNOR, form="decide")

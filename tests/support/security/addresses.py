@@ -1,4 +1,4 @@
-"""Addresses of an application as somebody could ask for them, made from its rules."""
+"""Builds an example URL for each route of an application."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from werkzeug.routing import Rule
 
 
 def addresses(app: Flask, usual: Mapping[str, object] | None = None) -> Iterator[tuple[Rule, str]]:
-    """Yield every rule with an address: its places hold the first word that they allow, what is usual, or 1."""
+    """Yield each route with a URL. Placeholders get their first allowed value, the `usual` one, or 1."""
     routes = app.url_map.bind("localhost")
     for rule in app.url_map.iter_rules():
         allowed = {name: getattr(rule._converters[name], "items", None) for name in rule.arguments}

@@ -1,4 +1,4 @@
-"""Words that stand in the data of one province only, planted wherever people of it write something."""
+"""Marker words that each occur in one province's data only, so that tests can detect leaks."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from workflows.plans.models import Cycle, Document, Observation, Step
 from workflows.plans.states import FileRole, ObservationState, StepState
 
 CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระจาบทอง", "TH-57": "เงือกกรามช้าง", "TH-81": "แร้งพญา"}
-"""Of Lampang, of its neighbour in the cluster, of another cluster of the region, of another region."""
+"""The markers of Lampang and of a province in the same cluster, the same region and another region."""
 
 
 def plant(walls: Walls, unit: str) -> None:
-    """Let the people of a province work on its plan, and write their canary into everything."""
+    """Work on a province's plan, writing its marker word into every text."""
     word, key = CANARIES[unit], f"{CYCLE}/{unit}"
     planner = _planner(walls, unit)
     act = walls.product.act
@@ -38,18 +38,26 @@ def plant(walls: Walls, unit: str) -> None:
     with walls.product.engine.unit_of_work(SYSTEM) as uow:
         session, now = uow.session, uow.now
         document = session.scalars(select(Document).where(Document.plan_key == key)).one()
-        kept = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
+        stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
         edition = file_copies.working_edition(session, document, actor=planner, now=now)
         files.add_file(
-            session, document, kept, name=f"{word}.pdf", role=FileRole.PLAN, edition=edition, actor=planner, now=now
+            session, document, stored, name=f"{word}.pdf", role=FileRole.PLAN, edition=edition, actor=planner, now=now
         )
         session.add(
             Observation(
-                document_id=document.id, decision_id=None, unit=unit, body=Body.CENTRAL_TEAM, text=f"แก้ {word}",
-                owner=f"province_strategy@{unit}", raised_on=1, due_fiscal_year=2572, state=ObservationState.OPEN,
-                raised_at=now, proof="",
+                document_id=document.id,
+                decision_id=None,
+                unit=unit,
+                body=Body.CENTRAL_TEAM,
+                text=f"แก้ {word}",
+                owner=f"province_strategy@{unit}",
+                raised_on=1,
+                due_fiscal_year=2572,
+                state=ObservationState.OPEN,
+                raised_at=now,
+                proof="",
             )
-        )  # fmt: skip
+        )
         typed = {"v:note": [f"ร่าง {word}"]}
         save_draft(session, drafting.id, typed, person_id=planner.id, version=0, force=True, now=now)
     with walls.product.engine.unit_of_work(walls.product.holder("nesdc@TH").actor) as uow:
@@ -65,16 +73,24 @@ def plant(walls: Walls, unit: str) -> None:
 
 
 def send_to_review(walls: Walls, unit: str) -> None:
-    """Let the plan of a province wait for the national screening: a step of the cycle that is about one plan."""
+    """Add an open national screening step for a province's plan."""
     with walls.product.engine.unit_of_work(SYSTEM) as uow:
         cycle = uow.session.scalars(select(Cycle).where(Cycle.code == CYCLE)).one()
         uow.session.add(
             Step(
-                cycle_id=cycle.id, document_id=None, process_id="national-review", element_id="screen",
-                stage="screening", task_id=f"screen-{unit}", name="กลั่นกรอง", groups="central_team@TH", due_step="",
-                state=StepState.OPEN, opened_at=uow.now,
+                cycle_id=cycle.id,
+                document_id=None,
+                process_id="national-review",
+                element_id="screen",
+                stage="screening",
+                task_id=f"screen-{unit}",
+                name="กลั่นกรอง",
+                groups="central_team@TH",
+                due_step="",
+                state=StepState.OPEN,
+                opened_at=uow.now,
             )
-        )  # fmt: skip
+        )
 
 
 def _planner(walls: Walls, unit: str) -> Actor:

@@ -1,4 +1,4 @@
-"""Everybody who could ask: each role at home and far away, by order and after it, and those without any."""
+"""The users of the permission tests: local, distant, acting, expired, disabled and anonymous."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ ANONYMOUS, NO_POSITION, ELSEWHERE = "anonymous", "no_position", "elsewhere"
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """Somebody who asks: `standing` is the word of the table, `role` what they are, were or would be."""
+    """A test user. `standing` is the user's category in the access table."""
 
     name: str
     standing: str

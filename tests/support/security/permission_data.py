@@ -123,8 +123,8 @@ def _people(product: Product) -> None:
             code = FAR[kind]
             add_unit(session, code, kind=kind, parent="TH-81", name_th=f"หน่วย {code}", name_en=code, sector=kind)
         soles = [group(role.code, HOME[role.level]) for role in ROLES.values() if role.sole]
-        for holding in session.scalars(select(Holding).where(Holding.position.in_(soles))).all():
-            end_holding(session, holding.id, end=now, reason="succeeded", actor=SYSTEM)
+        for appointment in session.scalars(select(Holding).where(Holding.position.in_(soles))).all():
+            end_holding(session, appointment.id, end=now, reason="succeeded", actor=SYSTEM)
         for identity in identities():
             person = person_of(identity)
             register_person(session, f"คน {identity.name}", person_id=person)
@@ -151,9 +151,17 @@ def _colleague(role: str) -> str:
 
 def _order(session: Session, person: str, office: str, now: dt.datetime, end: dt.datetime | None = None) -> None:
     make_order(
-        session, person, office, kind=ActingKind.ON_BEHALF, number=f"ที่ {person}", dated=now.date(), start=now, end=end,
-        actor=SYSTEM, now=now,
-    )  # fmt: skip
+        session,
+        person,
+        office,
+        kind=ActingKind.ON_BEHALF,
+        number=f"ที่ {person}",
+        dated=now.date(),
+        start=now,
+        end=end,
+        actor=SYSTEM,
+        now=now,
+    )
 
 
 def _processes(world: Walls) -> None:
@@ -163,10 +171,17 @@ def _processes(world: Walls) -> None:
     with engine.unit_of_work(SYSTEM) as uow:
         world.draft = uow.drafts.begin_from(world.definition, title="walls").id
     undecided = (
-        process("undecided").start().exclusive("which").flow_if("= budget > 10")
-        .user_task("approve", groups="governor@TH-52", form="note").end()
-        .at("which").flow_if("= budget <= 10").user_task("sign", groups="governor@TH-52", form="note").end("signed")
-    )  # fmt: skip
+        process("undecided")
+        .start()
+        .exclusive("which")
+        .flow_if("= budget > 10")
+        .user_task("approve", groups="governor@TH-52", form="note")
+        .end()
+        .at("which")
+        .flow_if("= budget <= 10")
+        .user_task("sign", groups="governor@TH-52", form="note")
+        .end("signed")
+    )
     engine.deploy({"undecided.bpmn": undecided.xml(), "note.form": A_FORM})
     world.run = engine.start("undecided", {"budget": None}, "walls").id
     world.case = engine.incidents(instance_id=world.run)[0].id
@@ -188,26 +203,36 @@ def _plans(world: Walls) -> None:
         session, store, now = uow.session, product.app.extensions["saanphaen"].files, uow.now
         finished = session.scalars(select(Document).where(Document.plan_key == FINISHED)).one()
         finished.state, finished.submitted_at = DocumentState.ANNOUNCED, now
-        kept = store.put(io.BytesIO(PDF))
+        stored = store.put(io.BytesIO(PDF))
         image = store.put_opaque(io.BytesIO(picture()))
         for document_id in session.scalars(select(Document.id)).all():
             inherit_uses(session, document_id, "chapter", [image.sha256])
         for name, key, frozen in (
-            ("draft", LAMPANG, False), ("neighbour", LAMPHUN, False), ("far", KRABI, False), ("decided", FINISHED, True),
-        ):  # fmt: skip
+            ("draft", LAMPANG, False),
+            ("neighbour", LAMPHUN, False),
+            ("far", KRABI, False),
+            ("decided", FINISHED, True),
+        ):
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
             edition = file_copies.working_edition(session, document, actor=SYSTEM, now=now)
             file = files.add_file(
-                session, document, kept, name=f"{name}.pdf", role=FileRole.PLAN, edition=edition, actor=SYSTEM, now=now
+                session,
+                document,
+                stored,
+                name=f"{name}.pdf",
+                role=FileRole.PLAN,
+                edition=edition,
+                actor=SYSTEM,
+                now=now,
             )
             world.files[name] = file.id
             sealing.name_in_draft(session, edition, as_file(frame_of(session, document), ()), actor=SYSTEM, now=now)
             world.files[f"{name}-content"] = lifecycle.files_of(session, edition)[-1].id
             office = {"document_id": document.id, "unit": f"{document.unit}-office"}
-            said = {"role": "agency_head", "name": name, "summary": "", "needs": "", "source": "", "returned_at": now}
+            fields = {"role": "agency_head", "name": name, "summary": "", "needs": "", "source": "", "returned_at": now}
             same = ("id", "name", "media_type", "size", "sha256", "uploaded_at", "uploaded_by", "capacity")
             session.add_all(
-                [DataReturn(**office, **said), ReturnFile(**office, **{key: getattr(file, key) for key in same})]
+                [DataReturn(**office, **fields), ReturnFile(**office, **{key: getattr(file, key) for key in same})]
             )
             if frozen:
                 lifecycle.seal(session, edition, EditionState.DECIDED, now=now)
@@ -215,10 +240,18 @@ def _plans(world: Walls) -> None:
         for name, key in (("open", LAMPANG), ("neighbour", LAMPHUN), ("far", KRABI)):
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
             remark = Observation(
-                document_id=document.id, decision_id=None, unit=document.unit, body=Body.CENTRAL_TEAM,
-                text=f"ข้อสังเกต {name}", owner=f"province_strategy@{document.unit}", raised_on=None,
-                due_fiscal_year=2571, state=ObservationState.OPEN, raised_at=now, proof="",
-            )  # fmt: skip
+                document_id=document.id,
+                decision_id=None,
+                unit=document.unit,
+                body=Body.CENTRAL_TEAM,
+                text=f"ข้อสังเกต {name}",
+                owner=f"province_strategy@{document.unit}",
+                raised_on=None,
+                due_fiscal_year=2571,
+                state=ObservationState.OPEN,
+                raised_at=now,
+                proof="",
+            )
             session.add(remark)
             session.flush()
             world.remarks[name] = remark.id
@@ -232,11 +265,14 @@ def _rounds(world: Walls) -> None:
             times = {"opened_at": uow.now, "closed_at": uow.now if document.plan_key == FINISHED else None}
             times |= {"window_opens_at": uow.now, "window_closes_at": uow.now + dt.timedelta(days=15)}
             meeting = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
-            said = dict.fromkeys(("sector", "speaker", "on_what", "reason"), "") | {"text": "ขอฝาย", "channel": "keyed"}
+            fields = dict.fromkeys(("sector", "speaker", "on_what", "reason"), "") | {
+                "text": "ขอฝาย",
+                "channel": "keyed",
+            }
             for row in (
                 Consultation(id=same, document_id=document.id, round=1, **times, **meeting),
                 OpinionGroup(id=same, consultation_id=same, topic="น้ำ"),
-                Opinion(id=same, consultation_id=same, group_id=same, given_at=uow.now, **said),
+                Opinion(id=same, consultation_id=same, group_id=same, given_at=uow.now, **fields),
             ):
                 uow.session.add(row)
                 uow.session.flush()
@@ -272,19 +308,25 @@ def _paper_record(world: Walls) -> None:
 def _deadlines(world: Walls) -> None:
     with world.product.engine.reading() as read:
         for key in (LAMPANG, LAMPHUN, KRABI):
-            found = read.session.scalars(select(Clock.id).where(Clock.business_key == key)).first()
-            assert found is not None
-            world.deadlines[key] = found
+            deadline_id = read.session.scalars(select(Clock.id).where(Clock.business_key == key)).first()
+            assert deadline_id is not None
+            world.deadlines[key] = deadline_id
 
 
 def _absences(world: Walls) -> None:
-    """Somebody is away whom nobody asks as."""
+    """Record an absence of a person who sends no requests in the tests."""
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         gone = Absence(
-            person_id=_colleague("governor"), substitute_id=_colleague("agency"), reason="ลา", valid_from=uow.now,
-            valid_to=uow.now + dt.timedelta(days=9), recorded_at=uow.now, recorded_by="x", end_reason="",
+            person_id=_colleague("governor"),
+            substitute_id=_colleague("agency"),
+            reason="ลา",
+            valid_from=uow.now,
+            valid_to=uow.now + dt.timedelta(days=9),
+            recorded_at=uow.now,
+            recorded_by="x",
+            end_reason="",
             handed_at=uow.now,
-        )  # fmt: skip
+        )
         uow.session.add(gone)
         uow.session.flush()
         world.absence = gone.id
@@ -321,30 +363,37 @@ def _measure(world: Walls) -> None:
 def _staff_list(world: Walls) -> None:
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         line = StaffLine(
-            at=Place("บุคลากร", 2), title="นาย", name="ก้อง สมมติ", position="นักวิชาการ", unit="สสจ.ลำปาง", email=None,
-            start=None, end=None, cells={"ชื่อ": "นายก้อง สมมติ"},
-        )  # fmt: skip
+            at=Place("บุคลากร", 2),
+            title="นาย",
+            name="ก้อง สมมติ",
+            position="นักวิชาการ",
+            unit="สสจ.ลำปาง",
+            email=None,
+            start=None,
+            end=None,
+            cells={"ชื่อ": "นายก้อง สมมติ"},
+        )
         read = StaffList([line], [])
-        kept = add_import(uow, ImportKind.STAFF, "TH-52", "บุคลากร.xlsx", Parsed(dump_staff(read)))
-        world.staff_list = kept.id
+        stored = add_import(uow, ImportKind.STAFF, "TH-52", "บุคลากร.xlsx", Parsed(dump_staff(read)))
+        world.staff_list = stored.id
 
 
 def _tasks(world: Walls) -> None:
     engine = world.product.engine
     for identity in identities():
-        who, office, person = identity.name, office_of(identity), person_of(identity)
+        identity_name, office, person = identity.name, office_of(identity), person_of(identity)
         other = "cabinet@TH" if identity.role != "cabinet" else "nesdc@TH"
-        if who.startswith("far-"):
+        if identity_name.startswith("far-"):
             world.tasks[identity.role, "far"] = _start(world, office, other).id
-        if not who.startswith(("home-", "acting-", "expired-")):
+        if not identity_name.startswith(("home-", "acting-", "expired-")):
             continue
         actor = Actor(person)
-        world.tasks[who, "own"] = engine.claim(_start(world, office, other).id, actor).id
+        world.tasks[identity_name, "own"] = engine.claim(_start(world, office, other).id, actor).id
         finished = engine.claim(_start(world, office, other).id, actor)
         engine.complete(finished.id, {}, actor)
-        world.tasks[who, "finished"] = finished.id
-        world.tasks[who, "next"] = engine.tasks(instance_id=finished.instance_id)[0].id
-        if who.startswith("home-"):
+        world.tasks[identity_name, "finished"] = finished.id
+        world.tasks[identity_name, "next"] = engine.tasks(instance_id=finished.instance_id)[0].id
+        if identity_name.startswith("home-"):
             world.tasks[identity.role, "open"] = _start(world, office, other).id
             taken = _start(world, office, other)
             world.tasks[identity.role, "colleague"] = engine.claim(taken.id, Actor(_colleague(identity.role))).id
@@ -364,8 +413,10 @@ def _messages(world: Walls) -> None:
             notify(uow.session, [notice], now=uow.now)
         key = lookup_of(FEED_SECRET)
         add_address(uow.session, "wall-home-governor", FEED, lookup=key, address="", now=uow.now)
-        told = uow.session.execute(select(Notification.person_id, Notification.id).where(Notification.key == "walls"))
-        by_person = {row[0]: row[1] for row in told}
+        notifications = uow.session.execute(
+            select(Notification.person_id, Notification.id).where(Notification.key == "walls")
+        )
+        by_person = {row[0]: row[1] for row in notifications}
     world.messages = {identity.name: by_person[person_of(identity)] for identity in identities()}
 
 

@@ -1,4 +1,4 @@
-"""How a row of the access table is asked for: the address of an object as seen by somebody, and the form that is sent."""
+"""Builds the URL and the form data for each row of the access table."""
 
 from __future__ import annotations
 
@@ -110,7 +110,7 @@ def a_version() -> dict[str, Any]:
 
 
 def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | None:
-    """Return the address of an object; None where there is none, or where what is far lies at home for them."""
+    """Return the URL of an object, or None if it is missing or is not distant for this user."""
     if who.far and thing.startswith("far_"):
         return None
     parts = dict(_parts(world, who, address, thing))
@@ -122,7 +122,7 @@ def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | N
 
 
 def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tuple[str, str | int | None]]:
-    """Yield what stands in the places of an address."""
+    """Yield the placeholders of a URL with their values."""
     known = thing != "unknown"
     yield "/participation/<unit>/invitations", f"/participation/TH-{52 if known else 99}/invitations"
     yield "/invitations/<int:round_id>/<int:invitation_id>", "/invitations/<int:round_id>/1"
@@ -137,7 +137,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     if address.startswith("/confirmations/"):
         yield from (("<int:number>", 1 if known else UNKNOWN_ID), ("<int:file_id>", 1))
     if "<unit>/due/<task_id>" in address or "/from-paper/tasks/" in address:
-        yield "<task_id>", UNKNOWN_ID  # who sees the plan is told that it has no such due date
+        yield "<task_id>", UNKNOWN_ID  # authorised users get a "no such due date" response
     elif "<task_id>" in address:
         yield "<task_id>", task_of(world, who, thing)
     yield "<unit>/stakeholders", f"TH-{52 if known else 99}/stakeholders"
@@ -170,8 +170,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<int:file_id>", world.files.get(part, UNKNOWN_ID)
         yield "<int:observation_id>", world.remarks.get(part, UNKNOWN_ID)
     if "<int:message_id>" in address:
-        found = {"own_record": who.name, "foreign_record": another(who)}.get(thing, "")
-        yield "<int:message_id>", world.messages.get(found, UNKNOWN_ID)
+        recipient = {"own_record": who.name, "foreign_record": another(who)}.get(thing, "")
+        yield "<int:message_id>", world.messages.get(recipient, UNKNOWN_ID)
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
@@ -221,7 +221,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<kind>.<suffix>", "data-request.docx"
     yield "<mark>", world.mark if known else "0" * 20
     yield "<element_id>", "work"
-    yield "/content/<uid>", f"/content/{UNKNOWN_ID}"  # who may read or write is told that it has been removed
+    yield "/content/<uid>", f"/content/{UNKNOWN_ID}"  # authorised users get a "removed" response
     yield "<int:holiday_id>", 1 if known else UNKNOWN_ID  # the calendar has them since it was made
     yield "<int:revision>", 1 if known else UNKNOWN_ID
     yield "<int:draft_id>", world.draft if known else UNKNOWN_ID
@@ -261,7 +261,7 @@ def task_of(world: Walls, who: Identity, thing: str) -> str | None:
     """Return the id of a task as the table names it: always that of the office at home, also for those far away."""
     name = who.name if (who.name, "own") in world.tasks else f"home-{who.role}"
     other = "nesdc" if who.role == "cabinet" else "cabinet"
-    found = {
+    task_keys = {
         "own": (name, "own"),
         "finished": (name, "finished"),
         "next_step": (name, "next"),
@@ -270,11 +270,11 @@ def task_of(world: Walls, who: Identity, thing: str) -> str | None:
         "other_office": (other, "open"),
         "far_office": (who.role, "far"),
     }
-    return UNKNOWN_ID if thing == "unknown" else world.tasks.get(found[thing])
+    return UNKNOWN_ID if thing == "unknown" else world.tasks.get(task_keys[thing])
 
 
 def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[str, Any]:
-    """Return what is typed: an honest form, so that only the access decides about the answer."""
+    """Return valid form data, so that only permissions decide the response."""
     foreign = world.sessions[another(who)]
     forms: dict[str, Mapping[str, Any]] = {
         "accounts.capacity": {"capacity": _capacity(world, who, thing)},
@@ -376,5 +376,7 @@ def _capacity(world: Walls, who: Identity, thing: str) -> str:
     if thing != "own_record":
         return "governor@TH-58"
     with world.product.engine.reading() as read:
-        held = world.product.app.extensions["saanphaen"].directory.capacities_of(read.session, person_of(who), read.now)
-    return held[0].id if held else "none"
+        capacities = world.product.app.extensions["saanphaen"].directory.capacities_of(
+            read.session, person_of(who), read.now
+        )
+    return capacities[0].id if capacities else "none"

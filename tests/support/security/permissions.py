@@ -24,15 +24,18 @@ FAR_CYCLE: Final = "FY2576-NEW"
 FEED_SECRET: Final = "of-the-governors-dates"
 A_FORM: Final = b'{"type":"default","id":"note","components":[{"type":"textfield","key":"note","label":"Note"}]}'
 A_PROCESS: Final = (
-    process("wall", "งานทดสอบ").start().user_task("work", name="งาน", groups="=who", form="note")
-    .user_task("after", name="งานต่อไป", groups="=next", form="note").end()
-).xml()  # fmt: skip
+    process("wall", "งานทดสอบ")
+    .start()
+    .user_task("work", name="งาน", groups="=who", form="note")
+    .user_task("after", name="งานต่อไป", groups="=next", form="note")
+    .end()
+).xml()
 PDF: Final = b"%PDF-1.4\n1 0 obj<<>>endobj\ntrailer<<>>\n%%EOF\n"
 
 
 @dataclass
 class Walls:
-    """The prepared product with a signed-in client for each identity; `restore` takes back what a request has changed."""
+    """The prepared product with a session for each identity. `restore` undoes a request's changes."""
 
     product: Product
     path: Path
@@ -68,7 +71,7 @@ class Walls:
     dues: dict[str, str] = field(default_factory=dict)  # a step with a due date, by plan
     draft: int = 0
     request: int = 0  # a repair that somebody has asked for
-    asked: int = 0  # another act for two
+    asked: int = 0  # another request for two-person approval
 
     def __post_init__(self) -> None:
         self._client = self.product.app.test_client(use_cookies=False)
@@ -76,20 +79,20 @@ class Walls:
         self._live = sqlite3.connect(self.path)
 
     def close(self) -> None:
-        """Give everything back."""
+        """Close the database connections and the product."""
         self._kept.close()
         self._live.close()
         self.product.close()
 
     def keep(self) -> None:
-        """Remember the database as it is: this is what `restore` brings back."""
+        """Take the database snapshot that `restore` returns to."""
         self._live.backup(self._kept)
         self._seen, self._tables = self._version(), self._schema()
         self._rows: dict[str, list[tuple[Any, ...]]] | None = None  # of the kept database, once somebody has asked
 
     @contextmanager
     def starting_here(self) -> Iterator[None]:
-        """Let `restore` bring back the present state for a while."""
+        """Make `restore` return to the current state until the block ends."""
         before, self._kept = self._kept, sqlite3.connect(":memory:")
         self.keep()
         yield
@@ -98,11 +101,11 @@ class Walls:
         self._seen, self._tables, self._rows = -1, -1, None
 
     def has_changed(self) -> bool:
-        """Tell whether anything was written since the last look, by whomever."""
+        """Return whether the database has changed since the last snapshot or restore."""
         return self._version() != self._seen
 
     def restore(self) -> None:
-        """Bring the kept database back; told that its tables are the same, SQLite prepares no statement anew."""
+        """Restore the snapshot. An unchanged schema keeps its version, so prepared statements stay valid."""
         if not self.has_changed():
             return
         is_same = self._schema() == self._tables

@@ -1,4 +1,4 @@
-"""Puts markup that would run into every text that people or diagrams bring, so that pages can be watched showing it."""
+"""Writes cross-site scripting payloads into a test database, to check that pages escape them."""
 
 from __future__ import annotations
 
@@ -120,9 +120,9 @@ class Poison:
 
     def every_for_source(self, source: str) -> str:
         """Return all attacks in one text; the next text for the source begins with another of them."""
-        found = " ".join(self.for_source(source) for _ in ATTACKS)
+        payloads = " ".join(self.for_source(source) for _ in ATTACKS)
         next(self._turns[source])
-        return found
+        return payloads
 
     def tables(self, connection: Connection) -> None:
         """Poison the columns of all tables; what forbids changes is dropped before."""
@@ -143,8 +143,8 @@ class Poison:
         """Poison the names in all deployed diagrams and the words of all deployed forms."""
         rows = connection.execute(text("SELECT sha256, content FROM bpm_resource")).all()
         for sha256, content in rows:
-            found = bytes(content).decode("utf-8", "replace")
-            changed = self._diagram(found) if found.lstrip().startswith("<") else self._form(found)
+            decoded = bytes(content).decode("utf-8", "replace")
+            changed = self._diagram(decoded) if decoded.lstrip().startswith("<") else self._form(decoded)
             _update(connection, "bpm_resource", {"content": changed.encode()}, {"sha256": sha256})
 
     def _diagram(self, content: str) -> str:
@@ -152,10 +152,10 @@ class Poison:
             r'<bpmn:(process|lane|\w*[tT]ask|\w*Event|\w*Gateway|sequenceFlow|subProcess|callActivity)\b[^>]*?\sname="([^"]*)"'
         )
 
-        def replaced(found: re.Match[str]) -> str:
-            give = self.for_source if found[1] in _OFTEN else self.every_for_source
-            named = give(f"diagram {found[1]}").replace("\x0b", " ")
-            return found[0][: -len(f'"{found[2]}"')] + quoteattr(named)
+        def replaced(match: re.Match[str]) -> str:
+            give = self.for_source if match[1] in _OFTEN else self.every_for_source
+            named = give(f"diagram {match[1]}").replace("\x0b", " ")
+            return match[0][: -len(f'"{match[2]}"')] + quoteattr(named)
 
         return elements.sub(replaced, content)
 
@@ -176,15 +176,18 @@ class Poison:
     def _words(self, value: Any, names: frozenset[str], source: str) -> Any:
         if isinstance(value, dict):
             return {
-                key: self.every_for_source(f"{source} {key}") if key in names and isinstance(item, str) and not item.startswith("=")
+                key: self.every_for_source(f"{source} {key}")
+                if key in names and isinstance(item, str) and not item.startswith("=")
                 else self._words(item, names, source)
                 for key, item in value.items()
-            }  # fmt: skip
+            }
         return [self._words(item, names, source) for item in value] if isinstance(value, list) else value
 
 
 def _update(connection: Connection, table: str, values: dict[str, Any], key: dict[str, Any]) -> None:
     changes = ", ".join(f'"{name}" = :v_{name}' for name in values)
     place = " AND ".join(f'"{name}" = :k_{name}' for name in key)
-    given = {f"v_{name}": value for name, value in values.items()} | {f"k_{name}": value for name, value in key.items()}
-    connection.execute(text(f'UPDATE "{table}" SET {changes} WHERE {place}'), given)
+    parameters = {f"v_{name}": value for name, value in values.items()} | {
+        f"k_{name}": value for name, value in key.items()
+    }
+    connection.execute(text(f'UPDATE "{table}" SET {changes} WHERE {place}'), parameters)

@@ -1,6 +1,6 @@
-"""Watches a stretch of code for what must never happen in it: programs started, source compiled, lines opened to anywhere.
+"""Detects whether a block of code starts programs, compiles source or opens network connections.
 
-Python tells its own audit hooks of these before they happen, whoever causes them and by whatever way.
+It uses Python's audit hooks, which are called before each such operation.
 """
 
 from __future__ import annotations
@@ -16,20 +16,45 @@ from functools import cache
 from statistics import median
 from typing import Final
 
-RUNS = ("os.system", "os.exec", "os.posix_spawn", "os.spawn", "os.fork", "os.forkpty", "subprocess.Popen", "pty.spawn",
-        "ctypes.dlopen", "os.putenv", "sys.setprofile", "sys.settrace")  # fmt: skip
+RUNS = (
+    "os.system",
+    "os.exec",
+    "os.posix_spawn",
+    "os.spawn",
+    "os.fork",
+    "os.forkpty",
+    "subprocess.Popen",
+    "pty.spawn",
+    "ctypes.dlopen",
+    "os.putenv",
+    "sys.setprofile",
+    "sys.settrace",
+)
 COMPILES = ("compile", "code.__new__")  # also seen where a traceback is written or a library makes its own code
-CONNECTS = ("socket.connect", "socket.getaddrinfo", "socket.gethostbyname", "socket.gethostbyaddr", "socket.sendto",
-            "socket.sendmsg", "socket.bind", "urllib.Request", "http.client.connect", "ftplib.connect", "smtplib.connect",
-            "imaplib.open", "poplib.connect", "telnetlib.Telnet.open", "webbrowser.open")  # fmt: skip
+CONNECTS = (
+    "socket.connect",
+    "socket.getaddrinfo",
+    "socket.gethostbyname",
+    "socket.gethostbyaddr",
+    "socket.sendto",
+    "socket.sendmsg",
+    "socket.bind",
+    "urllib.Request",
+    "http.client.connect",
+    "ftplib.connect",
+    "smtplib.connect",
+    "imaplib.open",
+    "poplib.connect",
+    "telnetlib.Telnet.open",
+    "webbrowser.open",
+)
 
 
 @dataclass
 class Seen:
-    """What happened, and how much of the processor the stretch took.
+    """The audit events and the processor time of a monitored block.
 
-    Seconds are those of a machine that does the yardstick in `_YARDSTICK`: one that is slow, or busy with other work, is
-    no reason to call an engine slow.
+    The time is scaled down on a machine that takes longer than `_YARDSTICK` for a reference workload.
     """
 
     events: list[str] = field(default_factory=list)
@@ -40,7 +65,7 @@ _watched: dict[str, tuple[int, list[str]]] = {}  # by kind: the thread, and what
 
 
 def _hook(name: str, arguments: tuple[object, ...]) -> None:
-    """Python lets nobody take a hook away again, and calls it millions of times in all later tests: it does next to nothing."""
+    """Record a monitored event. Audit hooks cannot be removed, so this must stay cheap for later tests."""
     if name in _watched and (watch := _watched.get(name)) and threading.get_ident() == watch[0]:
         watch[1].append(f"{name}{arguments!r}"[:300])
         if name in CONNECTS:  # also where a guard has failed, no test reaches anything
@@ -54,20 +79,20 @@ def _listen() -> None:
 
 _NEVER: Final = 2**30
 _YARDSTICK: Final = 0.05  # seconds
-_WORTH_IT: Final = 0.2  # seconds, below which nobody asks whose fault they are
+_WORTH_IT: Final = 0.2  # seconds; shorter times are not scaled
 
 
 def _seconds_of_yardstick() -> float:
-    """Do what an interpreter mostly does: make objects, keep and read them."""
+    """Time a reference workload that creates and reads objects."""
     began = time.thread_time()
-    made = [Seen([], number) for number in range(100_000)]
-    assert sum(each.cpu for each in made) > 0
+    samples = [Seen([], number) for number in range(100_000)]
+    assert sum(sample.cpu for sample in samples) > 0
     return time.thread_time() - began
 
 
 @contextmanager
 def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
-    """Note what this thread does of these kinds until the end of the block; a line that it would open is refused."""
+    """Record this thread's audit events of these kinds. Monitored network calls are refused."""
     seen = Seen()
     young, middle, old = gc.get_threshold()
     gc.set_threshold(

@@ -27,7 +27,7 @@ PUBLISHER = "สำนักงานสถิติจังหวัดลำ�
 
 @dataclass
 class Response:
-    """What the stand-in sends. A header with the value None is left out."""
+    """A response of the mock. A header with the value None is omitted."""
 
     status: int
     body: bytes = b""
@@ -106,13 +106,15 @@ class CkanSite(ThreadingHTTPServer):
         return Response(404, b"<!DOCTYPE html><title>Not found</title>")
 
     def _show(self, query: dict[str, str]) -> Response:
-        found = [one for one in self.packages.values() if query.get("id") in (one["id"], one["name"])]
-        return success(found[0]) if found else error(404, "Not Found Error")
+        matches = [package for package in self.packages.values() if query.get("id") in (package["id"], package["name"])]
+        return success(matches[0]) if matches else error(404, "Not Found Error")
 
     def _search(self, query: dict[str, str]) -> Response:
-        found = [one for _name, one in sorted(self.packages.items()) if query.get("q", "") in one["title"]]
+        matches = [
+            package for _name, package in sorted(self.packages.items()) if query.get("q", "") in package["title"]
+        ]
         start, rows = int(query.get("start", 0)), min(int(query.get("rows", 10)), self.rows_max)
-        return success({"count": len(found), "results": found[start : start + rows]})
+        return success({"count": len(matches), "results": matches[start : start + rows]})
 
     def _records(self, query: dict[str, str]) -> Response:
         if (content := self.files.get(query.get("resource_id", ""))) is None:

@@ -1,7 +1,7 @@
-"""A stand-in for ClamAV's daemon as its manual describes it (clamd(8), clamd.conf(5)): it finds EICAR's sign.
+"""A mock ClamAV daemon that detects the EICAR test file. It follows clamd(8) and clamd.conf(5).
 
-What is larger than `MaxFileSize`, or packed deeper than `MaxRecursion`, it answers with OK without having looked, unless
-`AlertExceedsMax` is set; a stream longer than `StreamMaxLength` it ends with an error.
+Files over `MaxFileSize` or `MaxRecursion` get OK without a scan, unless `AlertExceedsMax` is set. A stream longer than
+`StreamMaxLength` gets an error.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ EICAR = "44d88612fea8a8f36de82e1278abb02f"  # MD5, as the databases of scanners 
 
 @dataclass
 class Clamd:
-    """Its settings."""
+    """The settings and the scanner of the mock daemon."""
 
     stream_max_length: int = 1_000_000
     max_file_size: int = 1_000_000
@@ -33,7 +33,7 @@ class Clamd:
     has_lists: bool = True
 
     def answer(self, content: bytes) -> str:
-        """Return what it says of a file that it has heard to its end."""
+        """Return the scan result for a complete file."""
         if len(content) > self.max_file_size:
             return self._not_looked("MaxFileSize")
         return self._look(content, 1)
@@ -66,10 +66,10 @@ class _Talk(socketserver.StreamRequestHandler):
 
     @override
     def handle(self) -> None:
-        clamd, asked = self.server.clamd, b""
-        while not asked.endswith(b"\0"):
-            asked += self.rfile.read(1)
-        if asked == b"zPING\0":
+        clamd, command = self.server.clamd, b""
+        while not command.endswith(b"\0"):
+            command += self.rfile.read(1)
+        if command == b"zPING\0":
             self.wfile.write(b"PONG\0")
             return
         content = b""
@@ -83,7 +83,7 @@ class _Talk(socketserver.StreamRequestHandler):
 
 @contextmanager
 def clamd_at(path: Path) -> Iterator[Clamd]:
-    """Run one at a socket until the end of the block; its settings may be changed meanwhile."""
+    """Run a mock daemon on a Unix socket. Its settings can be changed while it runs."""
     clamd = Clamd()
     with _Server(path, clamd) as server:
         served = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})

@@ -1,4 +1,4 @@
-"""Names of hosts as a test wants them: each stands for ports of loopback that the test itself has opened, or holds closed."""
+"""Resolves host names to loopback ports that the test owns."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ from typing import Any
 
 
 def looked_up(names: Mapping[str, Sequence[int]]) -> Callable[..., list[Any]]:
-    """Return what to put in the place of `socket.getaddrinfo`: it knows these names, and loopback itself."""
+    """Return a replacement for `socket.getaddrinfo` that knows only these names and loopback."""
     names = {"127.0.0.1": (), **names}
 
     def look_up(host: str, port: int, *_arguments: Any, **_options: Any) -> list[Any]:
         ports = names[host] or [port]
-        return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", ("127.0.0.1", each)) for each in ports]
+        return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", ("127.0.0.1", local_port)) for local_port in ports]
 
     return look_up
 
 
 @contextmanager
 def nobody() -> Iterator[int]:
-    """Hold a port of loopback at which nobody answers: every line to it is refused."""
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))
-        yield int(held.getsockname()[1])
+    """Reserve a loopback port that refuses every connection."""
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        yield int(reserved.getsockname()[1])

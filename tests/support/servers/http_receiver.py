@@ -26,9 +26,9 @@ class Receiver(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         """Keep the request, then answer."""
         body = self.rfile.read(int(self.headers.get("Content-Length", "0")))
-        kept = {"path": self.path, "headers": dict(self.headers.items()), "body": body.hex()}
+        record = {"path": self.path, "headers": dict(self.headers.items()), "body": body.hex()}
         target = self.folder / f"{next(self.numbers):05}.json"
-        target.with_suffix(".part").write_text(json.dumps(kept), "utf-8")
+        target.with_suffix(".part").write_text(json.dumps(record), "utf-8")
         target.with_suffix(".part").rename(target)
         last = self.path.rpartition("/")[2]
         if last == "deaf" and not (self.folder / "heard").exists():
@@ -58,7 +58,7 @@ class Receiver(BaseHTTPRequestHandler):
 
     @override
     def log_message(self, format: str, *args: Any) -> None:
-        """Say nothing."""
+        """Suppress the request log."""
 
 
 if __name__ == "__main__":

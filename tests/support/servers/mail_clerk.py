@@ -1,6 +1,6 @@
-"""A mail server in the test's own process, on loopback: it says what the test wants it to say at each step.
+"""An in-process SMTP server on loopback whose reply to each step the test can set.
 
-What it has taken stands in `letters`, each with those for whom it was taken (RFC 5321, 3.3).
+`letters` holds the accepted emails with their accepted recipients (RFC 5321, 3.3).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from typing_extensions import override
 
 @dataclass
 class Taken:
-    """A letter that the server has taken, and for whom."""
+    """An accepted email and its recipients."""
 
     message: EmailMessage
     receivers: list[str]
@@ -31,10 +31,10 @@ def _say_nothing(_step: str) -> None:
 
 @dataclass
 class Clerk:
-    """What the server says and has taken.
+    """The server's configured replies and the emails that it has accepted.
 
-    `answers` are by step (`greeting`, `MAIL`, `DATA`, `end of data`) or by the address of a receiver; whatever is not
-    there is taken. `before` is called with each step before it is answered.
+    `answers` holds replies by step (`greeting`, `MAIL`, `DATA`, `end of data`) or recipient address. Everything else is
+    accepted. `before` is called before each reply.
     """
 
     port: int = 0
@@ -92,7 +92,7 @@ class _Talk(socketserver.StreamRequestHandler):
             return
 
     def _say(self, step: str, usual: str, taken: Callable[[], None] = lambda: None) -> bool:
-        """Answer; tell whether it was a yes, which `taken` notes before the other side hears it."""
+        """Send a step's reply, and return whether it is positive. If so, `taken` is called first."""
         clerk = self.server.clerk
         clerk.before(step)
         answer = clerk.answers.get(step, usual)

@@ -1,4 +1,4 @@
-"""Starts the mail server of the tests and reads what it has taken."""
+"""Starts the test SMTP server as a subprocess, and reads the emails that it received."""
 
 from __future__ import annotations
 
@@ -28,15 +28,15 @@ class PostOffice:
         return f"smtp://127.0.0.1:{self.port}"
 
     def raw(self) -> list[bytes]:
-        """Return what was taken, byte for byte, in order."""
+        """Return the received emails as bytes, in order."""
         return [path.read_bytes() for path in sorted(self.folder.glob("*.eml"))]
 
     def messages(self) -> list[EmailMessage]:
-        """Return what was taken, as a program for mail reads it."""
+        """Return the received emails, parsed."""
         return [email.message_from_bytes(content, policy=default) for content in self.raw()]
 
     def empty(self) -> None:
-        """Forget everything."""
+        """Delete the received emails."""
         for path in self.folder.iterdir():
             path.unlink()
 

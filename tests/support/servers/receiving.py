@@ -36,12 +36,12 @@ class Receiver:
     folder: Path
 
     def requests(self) -> list[Received]:
-        """Return what was sent, in order."""
-        found = [json.loads(path.read_text("utf-8")) for path in sorted(self.folder.glob("*.json"))]
-        return [Received(one["path"], one["headers"], bytes.fromhex(one["body"])) for one in found]
+        """Return the received requests in order."""
+        records = [json.loads(path.read_text("utf-8")) for path in sorted(self.folder.glob("*.json"))]
+        return [Received(record["path"], record["headers"], bytes.fromhex(record["body"])) for record in records]
 
     def empty(self) -> None:
-        """Forget everything."""
+        """Delete the received requests."""
         for path in self.folder.iterdir():
             path.unlink()
 

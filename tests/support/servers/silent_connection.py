@@ -1,4 +1,4 @@
-"""A line to a server on loopback that can be muted: connections stand, greetings are taken, and nothing comes back."""
+"""A loopback TCP proxy that can be paused to simulate an unresponsive server."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from contextlib import contextmanager, suppress
 
 
 class MuteLine:
-    """Passes on what both sides say, unless it is muted; what is said meanwhile arrives later."""
+    """Forwards data in both directions. Data sent while it is muted arrives later."""
 
     def __init__(self, port: int) -> None:
         self._behind = port
@@ -22,7 +22,7 @@ class MuteLine:
 
     @contextmanager
     def muted(self) -> Iterator[None]:
-        """Say nothing for a while, as a server that was stopped (SIGSTOP): the system still takes what is sent."""
+        """Pause forwarding but keep accepting data, like a server stopped with SIGSTOP."""
         self._speaks.clear()
         try:
             yield
@@ -30,12 +30,12 @@ class MuteLine:
             self._speaks.set()
 
     def close(self) -> None:
-        """Hang up."""
+        """Close all sockets."""
         self._speaks.set()
-        for line in [self._door, *self._lines]:
+        for connection in [self._door, *self._lines]:
             with suppress(OSError):
-                line.shutdown(socket.SHUT_RDWR)
-            line.close()
+                connection.shutdown(socket.SHUT_RDWR)
+            connection.close()
 
     def _serve(self) -> None:
         with suppress(OSError):
@@ -46,10 +46,10 @@ class MuteLine:
                 for ends in ((caller, server), (server, caller)):
                     threading.Thread(target=self._pass_on, args=ends, daemon=True).start()
 
-    def _pass_on(self, one: socket.socket, other: socket.socket) -> None:
+    def _pass_on(self, source: socket.socket, target: socket.socket) -> None:
         with suppress(OSError):
-            while said := one.recv(65536):
+            while chunk := source.recv(65536):
                 self._speaks.wait()
-                other.sendall(said)
+                target.sendall(chunk)
         with suppress(OSError):
-            other.shutdown(socket.SHUT_WR)
+            target.shutdown(socket.SHUT_WR)

@@ -1,4 +1,4 @@
-"""A mail server in a process of its own: keeps what it takes as files, and behaves by the name of the receiver.
+"""An SMTP server process that stores emails as files. The recipient's name selects its behaviour.
 
 `python -m tests.support.servers.smtp_server FOLDER [CERTIFICATE USER PASSWORD]` prints its port. `unknown@…` is refused for good,
 `full@…` for now, `busy@…` closes the line, `huge@…` is refused after the message, `deaf@…` never hears the answer.
@@ -55,8 +55,10 @@ async def serve(folder: Path, certificate: str = "", user: str = "", password: s
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(certificate)
 
-    def is_known(_server: SMTP, _session: Session, _envelope: Envelope, _mechanism: str, given: Any) -> AuthResult:
-        is_right = given == LoginPassword(user.encode(), password.encode())
+    def is_known(
+        _server: SMTP, _session: Session, _envelope: Envelope, _mechanism: str, credentials: Any
+    ) -> AuthResult:
+        is_right = credentials == LoginPassword(user.encode(), password.encode())
         return AuthResult(success=is_right, handled=False)  # else nobody answers, and who asks waits in vain
 
     keeper = Keeper(folder)

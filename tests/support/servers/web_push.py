@@ -22,7 +22,7 @@ def write_push_key(path: Path) -> Path:
 
 
 class Subscriber:
-    """A browser that has allowed notices; `keys` is what it tells the installation."""
+    """A browser with a push subscription. It sends `keys` to the server."""
 
     def __init__(self) -> None:
         self._key, self._auth = ec.generate_private_key(ec.SECP256R1()), os.urandom(16)

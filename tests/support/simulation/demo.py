@@ -58,12 +58,14 @@ def demo_app(tmp_path_factory):
 @contextmanager
 def running_demo():
     """Run the real `saanphaen demo` command in an empty folder, and yield its URL once it is ready."""
-    own = {name: value for name, value in os.environ.items() if not name.startswith(("SAANPHAEN_", "DATABASE_URL"))}
+    environment = {
+        name: value for name, value in os.environ.items() if not name.startswith(("SAANPHAEN_", "DATABASE_URL"))
+    }
     command = [sys.executable, "-m", "web.cli", "demo", "--port", "0"]
     with (
         tempfile.TemporaryDirectory() as folder,
         subprocess.Popen(
-            command, env=own | {"SAANPHAEN_DATA_DIR": folder}, stdout=subprocess.PIPE, text=True
+            command, env=environment | {"SAANPHAEN_DATA_DIR": folder}, stdout=subprocess.PIPE, text=True
         ) as process,
     ):
         try:

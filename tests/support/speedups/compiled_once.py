@@ -1,4 +1,4 @@
-"""Templates, addresses, statements and processes are compiled once: each test has an application and a database of its own."""
+"""Shares compiled templates, routes, SQL statements and processes between the tests' applications."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def keep_templates_in(folder: Path) -> None:
 
 
 def _known_parts(rule: Any) -> None:
-    """Let a rule take over what its like has been parsed into; a converter asks its map nothing later."""
+    """Compile a URL rule, or reuse an identical one. Converters do not use their map afterwards."""
     key = (rule.rule, repr(rule.defaults), rule.subdomain, rule.merge_slashes, *rule.map.converters.items())
     if (like := _rules.get(key)) is None:
         _compile(rule)
@@ -92,18 +92,21 @@ class _Matcher(StateMachineMatcher):
 
     @override
     def update(self) -> None:
-        key = tuple((id(one._parts), one.endpoint, one.strict_slashes, *(one.methods or ())) for one in self._given)
+        key = tuple(
+            (id(added_rule._parts), added_rule.endpoint, added_rule.strict_slashes, *(added_rule.methods or ()))
+            for added_rule in self._given
+        )
         if key not in self._trees:
-            own = StateMachineMatcher(self.merge_slashes)
+            matcher = StateMachineMatcher(self.merge_slashes)
             for rule in self._given:
-                own.add(rule)
-            own.update()
-            self._trees[key] = own._root
+                matcher.add(rule)
+            matcher.update()
+            self._trees[key] = matcher._root
         self._root = self._trees[key]
 
 
 class _Statements:
-    """What SQLAlchemy takes for the cache of an engine: it keeps a statement for each kind of database, not for each engine."""
+    """A replacement for SQLAlchemy's statement cache that all engines of a dialect share."""
 
     _kept: ClassVar[dict[tuple[Any, ...], Any]] = {}
 
@@ -123,14 +126,14 @@ _build = model_cache.build
 
 
 def _known_model(process: Process) -> ProcessModel:
-    """Return what the interpreter made of this very process; it never changes."""
+    """Return the cached, immutable model of a process."""
     if id(process) not in _models:
         _models[id(process)] = process, _build(process)
     return _models[id(process)][1]
 
 
 def share_what_is_compiled() -> None:
-    """Let every application and engine that is made from now on share it."""
+    """Make all later applications and engines share the caches."""
     Engine._compiled_cache = property(lambda _engine: _statements, lambda _engine, _own: None)  # type: ignore[assignment]
     gate.check_file = lru_cache(maxsize=100)(gate.check_file)
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)

@@ -1,6 +1,7 @@
-"""A way that many stories go from the same state is gone once: the next one finds itself at its end.
+"""Caches the result of scenario steps, so that later tests in the same state can restore it.
 
-Only on SQLite, in the short form, and in tiers that ask for it; a test that patches something goes each way itself.
+The cache applies only on SQLite, in sampled runs, and where a conftest enables it. Tests that use `monkeypatch` run
+every step.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ _PAGE: Final = 4096
 
 @dataclass(frozen=True)
 class _End:
-    """What a way has left."""
+    """The return value of a step and the state after it."""
 
     answer: str | None
     now: Any
@@ -44,37 +45,37 @@ _allowed: list[bool] = []
 
 @pytest.fixture(autouse=True)
 def known_ways(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Let the tests below a conftest that imports this take them."""
+    """Enable the cache for the tests below a conftest that imports this fixture."""
     _allowed.append(not IN_FULL and "monkeypatch" not in request.fixturenames)
     yield
     _allowed.pop()
 
 
 def know_engine(engine: ProcessEngine, url: str, parts: Hashable) -> None:
-    """Say where an engine has its database; `parts` stands for all that is plugged into it."""
+    """Register an engine's database file. `parts` identifies its configuration in cache keys."""
     if url.startswith("sqlite:///"):
         _engines[engine] = parts, Path(url.removeprefix("sqlite:///"))
 
 
-def driven_once(way: _Way) -> _Way:
-    """Remember a way of a `Product` or `Story`, which changes nothing but database, stored files, clock and cycle."""
+def driven_once(step: _Way) -> _Way:
+    """Cache a `Product` or `Story` method that changes only the database, files, clock and cycle."""
 
-    @wraps(way)
-    def go(driver: Any, *given: object, **named: object) -> str | None:
+    @wraps(step)
+    def run_or_restore(driver: Any, *args: object, **kwargs: object) -> str | None:
         if _allowed != [True] or driver.engine not in _engines:
-            return way(driver, *given, **named)
+            return step(driver, *args, **kwargs)
         parts, database = _engines[driver.engine]
         before = _read(database)
         state = hashlib.sha1(memoryview(before)[_HEAD:], usedforsecurity=False).digest(), driver.clock.now()
-        key = way, type(driver), parts, state, getattr(driver, "cycle", None), repr((given, named))
+        key = step, type(driver), parts, state, getattr(driver, "cycle", None), repr((args, kwargs))
         if key in _ends:
             _arrive(driver, database, before, _ends[key])
         else:
-            answer = way(driver, *given, **named)
+            answer = step(driver, *args, **kwargs)
             _ends[key] = _end_of(driver, answer, before, _read(database))
         return _ends[key].answer
 
-    return cast("_Way", go)
+    return cast("_Way", run_or_restore)
 
 
 def _end_of(driver: Any, answer: str | None, before: bytes, after: bytes) -> _End:
@@ -102,7 +103,7 @@ def _arrive(driver: Any, database: Path, before: bytes, end: _End) -> None:
 
 
 def _read(database: Path) -> bytes:
-    """Return its bytes by a copy: to close the file itself would give back the locks of those who have it open."""
+    """Read a database through a copy, because closing the file itself would release SQLite's locks."""
     with tempfile.TemporaryDirectory() as folder:
         _copy(database, copy := Path(folder, "copy.db"))
         return copy.read_bytes()

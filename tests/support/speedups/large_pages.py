@@ -1,4 +1,4 @@
-"""The memory of workers lies in large pages: a virtual machine is slow to find small ones."""
+"""Moves the memory of test workers into huge pages, because small pages are slow in a virtual machine."""
 
 from __future__ import annotations
 

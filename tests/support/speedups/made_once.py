@@ -1,4 +1,4 @@
-"""What many tests make of the same database is made once: the next one in the same state becomes the same at once."""
+"""Caches prepared databases and folders, so that later tests get a copy."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ _migrate = schema._migrate
 
 
 def fill_once(url: str, name: Hashable, fill: Callable[[], None]) -> None:
-    """Fill a database that nobody has open; `name` stands for all that `fill` depends on, and that closes what it opens."""
+    """Fill a closed database, or restore the cached result.
+
+    `name` must identify everything that `fill` depends on, and `fill` must close its connections.
+    """
     for server in servers:
         if server.is_untouched(url):
             server.fill_once(url, name, fill)
@@ -43,7 +46,7 @@ def fill_once(url: str, name: Hashable, fill: Callable[[], None]) -> None:
 
 
 def copy_of_what_is_made_once(shared: Path, make: Callable[[Path], None], *, to: Path) -> None:
-    """Copy a folder that the first of all workers to ask has made; where that fails, the next one tries anew."""
+    """Copy a shared folder that the first worker builds. If that fails, the next worker tries again."""
     with shared.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not shared.exists():
@@ -54,7 +57,10 @@ def copy_of_what_is_made_once(shared: Path, make: Callable[[Path], None], *, to:
 
 
 def _migrate_once(engine: Engine, revision: str, *, up: bool) -> None:
-    """Migrate the first empty file, and give its tables to the others; not to threads that race, nor where somebody listens."""
+    """Migrate the first empty SQLite file, and copy its schema to later ones.
+
+    Other threads, and engines with a statement listener, run the real migration.
+    """
     is_alone = threading.current_thread() is threading.main_thread() and not engine.dispatch.before_cursor_execute
     if not (is_alone and up and revision == "head" and engine.dialect.name == "sqlite" and schema.is_empty(engine)):
         _migrate(engine, revision, up=up)

@@ -1,6 +1,6 @@
-"""Where tests keep their files and databases: in memory where there is room, since no test cuts the power.
+"""Keeps the tests' files and databases in memory if there is enough space.
 
-What a killed process or server has written stays: the operating system has it. Only a power cut would lose it.
+Data written by a killed process survives. Only a power cut would lose it.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ class OnOneLine(Postgres):
         return url
 
     def is_untouched(self, url: str) -> bool:
-        """Tell whether this is the newest database, nobody has it open, and nothing at all was written since."""
+        """Return whether this is the newest database, and is neither open nor changed."""
         return self._newest is not None and self._newest[0] == url and self._newest[1] == self._state(url)
 
     def fill_once(self, url: str, name: Hashable, fill: Callable[[], None]) -> None:
@@ -61,8 +61,8 @@ class OnOneLine(Postgres):
         self._filled[name] = str(make_url(self._create(str(database))).database)
 
     def _state(self, url: str) -> object:
-        asked = "SELECT pg_current_snapshot()::text, count(*) FROM pg_stat_activity WHERE datname = %s"
-        return self._line.execute(asked, [make_url(url).database]).fetchone()
+        query = "SELECT pg_current_snapshot()::text, count(*) FROM pg_stat_activity WHERE datname = %s"
+        return self._line.execute(query, [make_url(url).database]).fetchone()
 
     @override
     def close(self) -> None:

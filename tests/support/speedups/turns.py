@@ -16,17 +16,17 @@ _Case = TypeVar("_Case")
 def commit_of(folder: Path) -> str:
     """Return the abbreviated commit of a checkout, or "0" for sources without Git."""
     try:
-        found = subprocess.run(["git", "rev-parse", "HEAD"], cwd=folder, capture_output=True, text=True, check=True)
+        result = subprocess.run(["git", "rev-parse", "HEAD"], cwd=folder, capture_output=True, text=True, check=True)
     except (OSError, subprocess.CalledProcessError):
         return "0"
-    return found.stdout[:8]
+    return result.stdout[:8]
 
 
 IN_FULL: Final = os.environ.get("TESTS_IN_FULL") == "1"
 SEED: Final = os.environ.get("TEST_SEED") or commit_of(Path(__file__).parents[1])
 os.environ["TEST_SEED"] = SEED  # workers inherit it, so a commit during the run does not change their sample
 counts: Final[Counter[str]] = Counter()
-"""What this process has left out; `tests.support.suites` adds up the workers' counts and prints them."""
+"""The cases that this process skipped. `tests.support.suites` adds up and prints the workers' counts."""
 
 
 def rounds(short: int, full: int) -> int:

@@ -1,4 +1,4 @@
-"""Pages that serve one test after another: they keep scripts, styles and letters, and forget all else."""
+"""Reuses browser pages between tests, keeping only cached scripts, styles and fonts."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def new_page(chromium: Browser, size: str, **options: Any) -> Page:
 
 
 class WarmPages:
-    """Each has cookies and storage of its own. What a test does to a page's clock or line would stay."""
+    """A pool of pages with separate cookies and storage. Clock and network changes are not reset."""
 
     def __init__(self, chromium: Browser, address: str) -> None:
         self._chromium, self._address = chromium, address

@@ -1,8 +1,8 @@
 """Starts commands of the product from a process that has imported it already: importing is most of what a start takes.
 
-What `subprocess.Popen` returns is a child of the test as ever, with its own environment, folder, files and signals.
-The first start of each command in a run is from nothing, so that its own imports are tried. What Python itself takes from the
-environment (locale, time zone) is not for the tests that ask for the fixture `warm_starts`. Linux only.
+`subprocess.Popen` still returns a child of the test, with its own environment, folder, files and signals. Each command
+starts cold once per run, to test its imports. Tests that use the `warm_starts` fixture cannot change the locale or time
+zone, which Python reads at startup. Linux only.
 """
 
 from __future__ import annotations
@@ -40,24 +40,24 @@ _start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-define
 
 
 class Starter:
-    """The line to the process that has imported everything."""
+    """The connection to the fork server, which has already imported the product."""
 
     def __init__(self, line: socket.socket, folder: Path) -> None:
         self._line = line
         self._folder = folder
 
-    def start(self, popen: Any, *given: Any) -> None:
+    def start(self, popen: Any, *popen_args: Any) -> None:
         """Do what `Popen._execute_child` does; other programs than ours are left to it."""
-        asked = inspect.signature(_start_cold).bind(popen, *given).arguments
-        arguments = _of_python(asked["args"])
-        is_odd = asked["preexec_fn"] or asked["start_new_session"] or asked["uid"] is not None
+        options = inspect.signature(_start_cold).bind(popen, *popen_args).arguments
+        arguments = _of_python(options["args"])
+        is_odd = options["preexec_fn"] or options["start_new_session"] or options["uid"] is not None
         if arguments is None or is_odd or self._is_first(arguments):
-            _start_cold(popen, *given)
+            _start_cold(popen, *popen_args)
             return
-        usual = enumerate((asked["p2cread"], asked["c2pwrite"], asked["errwrite"]))
+        usual = enumerate((options["p2cread"], options["c2pwrite"], options["errwrite"]))
         files = {number: number if file == -1 else file for number, file in usual}
-        files |= {number: number for number in asked["pass_fds"]}
-        order = (arguments, dict(asked["env"] or os.environ), asked["cwd"] or Path.cwd(), list(files))
+        files |= {number: number for number in options["pass_fds"]}
+        order = (arguments, dict(options["env"] or os.environ), options["cwd"] or Path.cwd(), list(files))
         prctl = ctypes.CDLL(None).prctl
         prctl(_ADOPT_ORPHANS, 1, 0, 0, 0)
         try:
@@ -67,7 +67,7 @@ class Starter:
             prctl(_ADOPT_ORPHANS, 0, 0, 0, 0)
         popen._child_created = True
         pipes = ("p2cread", "p2cwrite", "c2pread", "c2pwrite", "errread", "errwrite")
-        popen._close_pipe_fds(*(asked[name] for name in pipes))
+        popen._close_pipe_fds(*(options[name] for name in pipes))
 
     def _is_first(self, arguments: list[str]) -> bool:
         nouns = (NOUNS.keys() & arguments) - _COLD_ELSEWHERE
@@ -79,7 +79,7 @@ class Starter:
 
 @contextmanager
 def starter(folder: Path) -> Iterator[Starter]:
-    """Keep such a process; the folder, which workers share, keeps compiled templates and which commands have begun."""
+    """Run a fork server. Workers share `folder` for compiled templates and markers of started commands."""
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     command = [sys.executable, "-m", __name__, str(theirs.fileno()), str(folder)]
     quiet: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL}
@@ -156,12 +156,12 @@ def _main() -> None:
     gc.disable()
     _warm_up(Path(sys.argv[2]))
     gc.enable()
-    way, what, *rest = _take_orders(socket.socket(fileno=int(sys.argv[1])))
-    sys.argv = [what, *rest]
-    if way == "-m":
-        runpy.run_module(what, run_name="__main__")
+    option, target, *rest = _take_orders(socket.socket(fileno=int(sys.argv[1])))
+    sys.argv = [target, *rest]
+    if option == "-m":
+        runpy.run_module(target, run_name="__main__")
     else:
-        exec(what, {"__name__": "__main__"})
+        exec(target, {"__name__": "__main__"})
 
 
 if __name__ == "__main__":

@@ -59,9 +59,9 @@ class DemoRun(Player):
 
     def show(self, element, key=None):
         """Visit a task without a scene, so that it stays open."""
-        found = self.engine.tasks(business_key=key, element_id=element)
-        assert found, f"No task {element} of {key} is open."
-        self.visit(found[0], None)
+        tasks = self.engine.tasks(business_key=key, element_id=element)
+        assert tasks, f"No task {element} of {key} is open."
+        self.visit(tasks[0], None)
 
     def do(self, key, element, outcome=None, *, plan=None, comment=None, **answers):
         """Visit a task, then complete it unless the visitor did."""

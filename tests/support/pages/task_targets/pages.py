@@ -24,7 +24,7 @@ def is_signature(task):
 
 
 def is_decision(task):
-    """Tell whether a task signs, announces, or has a form with an outcome choice."""
+    """Return whether a task signs, announces, or has a form with an outcome choice."""
     fields = json.loads(_FORMS[task.form_id].read_bytes())["components"]
     has_outcome = any(field.get("key") in {"outcome", "outcomes"} for field in fields)
     return has_outcome or is_signature(task) or name_of(task).endswith(("-announce", "-publish"))
@@ -48,10 +48,12 @@ class Measurement:
 
     def violations(self):
         limits = LIMITS | DECISION_LIMITS if self.is_decision else LIMITS
-        found = [f"{key} {value} > {most}" for key, most in limits.items() if (value := getattr(self, key) or 0) > most]
+        problems = [
+            f"{key} {value} > {most}" for key, most in limits.items() if (value := getattr(self, key) or 0) > most
+        ]
         if self.start is None:
-            found.append("no field and no main action")
-        return [f"{self.name} ({self.plan}): {line}" for line in (*found, *self.axe)]
+            problems.append("no field and no main action")
+        return [f"{self.name} ({self.plan}): {line}" for line in (*problems, *self.axe)]
 
 
 class TaskPages:
@@ -79,7 +81,7 @@ class TaskPages:
 
     def visit(self, task):
         """Measure the first task of each kind, and every decision, because their content differs most."""
-        is_new = all(each.name != name_of(task) for each in self.measured)
+        is_new = all(measurement.name != name_of(task) for measurement in self.measured)
         if is_new or is_decision(task):
             self.sign_in(task)
             self.measure(task, axe=is_new)
@@ -90,15 +92,15 @@ class TaskPages:
         assert task.assignee is None, name
         assert page.goto(f"{self.address}/tasks/{task.id}").status == 200, name
         assert page.locator("html").get_attribute("lang") == "th"
-        sizes, found = {}, []
+        sizes, problems = {}, []
         for size, (width, height) in SIZES.items():
             page.set_viewport_size({"width": width, "height": height})
             page.evaluate("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
             sizes[size] = page.evaluate(_MEASURE)
             if axe:
-                found += [f"axe at {width} px: {line}" for line in violations(page)]
+                problems += [f"axe at {width} px: {line}" for line in violations(page)]
             if folder := os.environ.get("SHOTS"):
-                repeat = sum(each.name == name for each in self.measured)
+                repeat = sum(measurement.name == name for measurement in self.measured)
                 page.screenshot(path=f"{folder}/{name}-{width}{f'-{repeat + 1}' if repeat else ''}.png", full_page=True)
         desk, phone = sizes["desk"], sizes["phone"]
         result = Measurement(
@@ -112,7 +114,7 @@ class TaskPages:
             controls=phone["controls"],
             facts=max(desk["facts"], phone["facts"]),
             overflow=max(desk["overflow"], phone["overflow"]),
-            axe=found,
+            axe=problems,
         )
         self.measured.append(result)
         return result

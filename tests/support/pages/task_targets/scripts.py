@@ -140,7 +140,11 @@ def _budget_documents(run):
         instance_id = str(open_year(uow, "TH-52", 2560, []).process_instance_id)
     for step in ("bill", "act", "allotment", "settlement", "expiry", "closing"):
         run.engine.run_due()  # each task waits for a date that has already passed
-        (task,) = (one for one in run.engine.tasks(instance_id=instance_id) if one.element_id == f"record_{step}")
+        (task,) = (
+            open_task
+            for open_task in run.engine.tasks(instance_id=instance_id)
+            if open_task.element_id == f"record_{step}"
+        )
         run.visit(task, None)
         if run.is_open(task):
             run.engine.complete(task.id, {}, run.actor(task.candidate_groups[0]))
@@ -166,23 +170,23 @@ def _committee_meeting(run):
 
 def _partnership(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
-        made = partnerships.proposed(uow, "TH-52")
+        partnership = partnerships.proposed(uow, "TH-52")
         partnerships.offered(uow, "TH-52")
     for outcome in ("return", "approve"):
-        (task,) = run.engine.tasks(instance_id=made.instance_id)
+        (task,) = run.engine.tasks(instance_id=partnership.instance_id)
         run.visit(task, None)
         if run.is_open(task):
             answers = {"outcome": outcome, "comment": REMARK, **_letter(run)}
             run.engine.complete(task.id, answers, run.actor(task.candidate_groups[0]))
-        run.visit(run.engine.tasks(instance_id=made.instance_id)[0], None)
+        run.visit(run.engine.tasks(instance_id=partnership.instance_id)[0], None)
         with run.engine.unit_of_work(SYSTEM) as uow:
             if outcome == "return":
-                agreements.resubmit(uow, made.id, partnerships.terms(uow))
+                agreements.resubmit(uow, partnership.id, partnerships.terms(uow))
             else:
-                agreements.sign(uow, made.id, partnerships.proof(uow))
+                agreements.sign(uow, partnership.id, partnerships.proof(uow))
     run.show("follow_commitment")
     with run.engine.unit_of_work(SYSTEM) as uow:
-        partnerships.deliver(uow, made)
+        partnerships.deliver(uow, partnership)
     run.show("close_partnership")
     run.show("review_offer")
 
@@ -305,8 +309,8 @@ def _ready_pieces(run):
 def _open_cycle(run, year, units, serves="TH"):
     with run.engine.unit_of_work(SYSTEM) as uow:
         serve(uow.session, serves, actor=SYSTEM, now=uow.now)
-        found = units_for_cycle(uow.session, units, uow.now)
-        new = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=found)
+        cycle_units = units_for_cycle(uow.session, units, uow.now)
+        new = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=cycle_units)
         return open_cycle(uow, new)
 
 
