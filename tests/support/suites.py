@@ -92,7 +92,8 @@ def pytest_testnodedown(node: Any) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    counts, lines = turns.counts, []
+    counts = turns.counts
+    lines = []
     if suite := config.getoption("suite"):
         lines.append(f"{_collected['other']:,} tests belong to `{_OTHER_COMMAND[suite]}`.")
     if _collected["sampled"] or _collected["repeats"] or counts["cases"]:

@@ -33,7 +33,9 @@ from workflows.organization.people_search import Among
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok
-PLANNERS, GOVERNOR, LAMPHUN = "province_strategy@TH-52", "governor@TH-52", "province_strategy@TH-51"
+PLANNERS = "province_strategy@TH-52"
+GOVERNOR = "governor@TH-52"
+LAMPHUN = "province_strategy@TH-51"
 TITLES = {
     PLANNERS: "กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง",
     GOVERNOR: "ผู้ว่าราชการจังหวัดลำปาง",
@@ -262,7 +264,8 @@ def token_of(client: FlaskClient) -> str:
 
 def new_browser(app: Flask) -> Browser:
     """Return a browser that already has a CSRF token, which saves rendering a page."""
-    client, cookies = app.test_client(), cast("Any", app.session_interface)
+    client = app.test_client()
+    cookies = cast("Any", app.session_interface)
     if cookies.get_cookie_name(app) == NAME:
         client.set_cookie(NAME, cookies.get_signing_serializer(app).dumps({"csrf_token": secrets.token_hex(20)}))
     return Browser(client)
@@ -271,7 +274,8 @@ def new_browser(app: Flask) -> Browser:
 def _token_without_page(client: FlaskClient) -> str:
     """Return the CSRF token without rendering a page, and discard pending flash messages."""
     app: Any = client.application
-    signing, cookie = app.session_interface.get_signing_serializer(app), client.get_cookie(NAME)
+    signing = app.session_interface.get_signing_serializer(app)
+    cookie = client.get_cookie(NAME)
     is_valid, session_data = signing.loads_unsafe(cookie.value) if cookie is not None else (False, None)
     if cookie is None or not is_valid or "csrf_token" not in session_data:
         return token_of(client)

@@ -33,7 +33,9 @@ def send_all(browser):
         seen = re.search(r'name="seen" value="(\d+)"', browser.post(url, fields).text)[1]
         return browser.post(url, fields | {"act": "confirm", "seen": seen})
 
-    book, why, note = "ask:provincial-plan/draft:plan", {"reason": REASON}, {"v:note": REASON}
+    book = "ask:provincial-plan/draft:plan"
+    why = {"reason": REASON}
+    note = {"v:note": REASON}
     holiday = {"v:name": "วันหยุดพิเศษ", "v:kind": "special", "v:area": "TH", **_day("date"), **note}
     hours = {"v:area": "TH", "v:opens:time": "08:00", "v:closes:time": "15:30", "v:due_at": "business"}
     level = {"v:rungs:row": "n0", "v:rungs:n0:days": "9", "v:rungs:n0:tells": "second_superior"}

@@ -19,7 +19,8 @@ OCTOBER = dt.datetime(2027, 10, 1, tzinfo=THAI)
 AGRICULTURE = "agency@TH-52-A1"
 GOVERNOR = "governor@TH-52"
 STRATEGY = "province_strategy@TH-52"
-ANALYST, HEAD = "นักวิเคราะห์นโยบายและแผนชำนาญการ", "หัวหน้ากลุ่มงานยุทธศาสตร์"
+ANALYST = "นักวิเคราะห์นโยบายและแผนชำนาญการ"
+HEAD = "หัวหน้ากลุ่มงานยุทธศาสตร์"
 
 
 def line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **fields):

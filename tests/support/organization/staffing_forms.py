@@ -15,7 +15,8 @@ IDS = {person: 9000 + place for place, person in enumerate(PEOPLE.split())}  # o
 
 def add_people(uow):
     """Add a planner with an account in use for each form."""
-    session, now = uow.session, uow.now
+    session = uow.session
+    now = uow.now
     for person, number in IDS.items():
         register_person(session, f"นายสมมติ {person}", email=f"{person}@example.go.th", person_id=person)
         term = {"valid_from": now - dt.timedelta(days=30), "recorded_at": now, "recorded_by": SYSTEM.id}
@@ -36,7 +37,9 @@ def _day(name, day):
 
 def send_all(browser):
     """Return the number of the request that each form created."""
-    start, end, why = _day("start", 20), _day("end", 30), {"v:reason": "ตามคำสั่ง"}
+    start = _day("start", 20)
+    end = _day("end", 30)
+    why = {"v:reason": "ตามคำสั่ง"}
     order = {"act": "order", "v:person": "order", "v:kind": "on_behalf", "v:number": "7/2569", **_day("dated", 10)}
     committee = {"v:position": "province_committee@TH-52", **start}
     listed = send(browser, workbook(*GOOD)).location

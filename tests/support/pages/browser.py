@@ -69,7 +69,8 @@ class _Site:
     app: WSGIApplication | None = None
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        path, app = environ["PATH_INFO"], self.app
+        path = environ["PATH_INFO"]
+        app = self.app
         if path == AXE_ADDRESS:
             headers = [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")]
             start_response("200 OK", headers)
@@ -243,7 +244,8 @@ def flaws(page: Page) -> list[str]:
 
     A sampled run uses axe only at the size in which the page was opened.
     """
-    opened, problems = page.viewport_size, []
+    opened = page.viewport_size
+    problems = []
     in_both = IN_FULL or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
     for size, (width, height) in SIZES.items():
         page.set_viewport_size({"width": width, "height": height})

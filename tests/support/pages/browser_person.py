@@ -14,7 +14,9 @@ class Person:
     """Somebody in their own browser."""
 
     def __init__(self, page, address, login):
-        self.page, self.address, self.complaints = page, address, Complaints(page)
+        self.page = page
+        self.address = address
+        self.complaints = Complaints(page)
         self.go("/sign-in")
         page.fill("[name=login]", login)
         page.fill("[name=password]", PASSWORD)

@@ -56,17 +56,19 @@ def from_excel(rows: Rows) -> Flavours:
         for row in rows
     )
     lines = "".join(f" <tr height=20 style='height:15.0pt'>\n{row} </tr>\n" for row in cells)
-    last = _EXCELS_LAST_ROW * (len(rows) > 1)
+    last = _EXCELS_LAST_ROW if len(rows) > 1 else ""
     table = f"<table border=0 cellpadding=0>\n<!--StartFragment-->\n <col width=64>\n{lines}{last}<!--EndFragment-->\n</table>"
     return _flavours("Excel", table, plain.getvalue())
 
 
 def from_word(*parts: str | Rows) -> Flavours:
     """Return paragraphs and tables of a document; its plain text ends a paragraph as it ends a row."""
-    marked, plain = "", ""
+    marked = ""
+    plain = ""
     for part in parts:
         if isinstance(part, str):
-            marked, plain = marked + _paragraphs(part), f"{plain}{part}\n"
+            marked = marked + _paragraphs(part)
+            plain = f"{plain}{part}\n"
             continue
         cells = (
             "".join(f"  <td valign=top style='padding:0cm\n  5.4pt'>\n{_paragraphs(cell)}  </td>\n" for cell in row)

@@ -34,7 +34,8 @@ def traced_statements():
 
     A listener on SQLAlchemy's statements would turn off prepared statements, and so count something else.
     """
-    statements, begin = [], database._Connection.begin
+    statements = []
+    begin = database._Connection.begin
 
     def begin_traced(connection):
         connection.set_trace_callback(lambda sql: None if _NOT_COUNTED.match(sql) else statements.append(sql))
@@ -48,7 +49,9 @@ class Visitor:
     """A person of the demo, or a citizen, whose requests are counted."""
 
     def __init__(self, app, statements, person=None):
-        self._app, self._statements, self._client = app, statements, app.test_client()
+        self._app = app
+        self._statements = statements
+        self._client = app.test_client()
         if person is not None:
             token = _TOKEN.search(self._client.get("/sign-in").text)[1]
             answer = self._client.post("/demo/switch", data={"person": person, "csrf_token": token})
@@ -70,7 +73,8 @@ class Visitor:
 
     def crawl(self, first_urls, *, limit):
         """Yield one page of each route and tab that the visitor reaches. Task pages are left to the caller."""
-        routes, seen = self._app.url_map.bind("localhost"), {("tasks.show", "")}
+        routes = self._app.url_map.bind("localhost")
+        seen = {("tasks.show", "")}
         entries = (rule.rule for rule in self._app.url_map.iter_rules() if "GET" in rule.methods and not rule.arguments)
         waiting = deque([*first_urls, *sorted(entries)])
         while waiting:

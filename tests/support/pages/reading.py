@@ -16,7 +16,8 @@ def words_of(markup: str) -> str:
 
 def lines_of(browser: Browser, query: str) -> list[str]:
     """Return the step, subject and assignee of each row on all pages of a task list."""
-    lines, address = [], f"/tasks?{query}"
+    lines = []
+    address = f"/tasks?{query}"
     while address:
         page = browser.get(address).text
         for row in re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL):

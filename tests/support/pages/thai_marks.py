@@ -13,7 +13,8 @@ _SCRIPT = Path(__file__).with_suffix(".js").read_text("utf-8")
 def lost_rows(page: Page, within: str = "body") -> dict[str, int]:
     """Return for each kind of element that the window shows how many rows of the screen's pixels are cut off."""
     page.evaluate(f"() => {{ {_SCRIPT} }}")
-    camera, lost = page.context.new_cdp_session(page), {}
+    camera = page.context.new_cdp_session(page)
+    lost = {}
     for placeholders in (False, True):
         for picture in range(page.evaluate("given => thaiMarks.begin(...given)", [STACKED, within, placeholders])):
             page.evaluate("picture => thaiMarks.show(picture)", picture)

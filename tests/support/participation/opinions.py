@@ -20,7 +20,10 @@ from workflows.plans.models import Opinion
 from workflows.plans.states import Disposition, Way
 
 ROUND = f"{LAMPANG}/1"
-CHAPTER, ISSUE, WEIR, ROAD = "สภาพทั่วไป", "น้ำเพื่อการเกษตร", "โครงการฝายแม่วัง", "โครงการถนนสายวัฒนธรรม"
+CHAPTER = "สภาพทั่วไป"
+ISSUE = "น้ำเพื่อการเกษตร"
+WEIR = "โครงการฝายแม่วัง"
+ROAD = "โครงการถนนสายวัฒนธรรม"
 
 
 def open_hearing(database_url, folder, **settings) -> Product:

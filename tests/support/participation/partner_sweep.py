@@ -24,7 +24,8 @@ def pages_about(product: Product, who: Browser, key: str, *, open_only: bool) ->
         }  # of the offices that were silent, one
         opinions = [step.task_id for step in steps if step.element_id == "give_opinion"]
     numbers = [open_task.id for open_task in product.engine.tasks(business_key=key)] if open_only else tasks.values()
-    addresses, known = [f"/plans/{key}?tab=all", *_LISTS], {"cycle": cycle, "code": cycle, "unit": unit}
+    addresses = [f"/plans/{key}?tab=all", *_LISTS]
+    known = {"cycle": cycle, "code": cycle, "unit": unit}
     routes = product.app.url_map.bind("localhost")
     for rule in product.app.url_map.iter_rules():
         is_page = "GET" in (rule.methods or ()) and not rule.rule.endswith(".bpmn")

@@ -39,7 +39,9 @@ _NAMES = {
 
 def fill_register(uow, unit, count=200):
     """Add organisations without accounts from six sectors and all districts, and return their entries."""
-    register, districts, entries = locked_register(uow, unit), list(district_names(unit)), []
+    register = locked_register(uow, unit)
+    districts = list(district_names(unit))
+    entries = []
     for number in range(count):
         sector = list(_NAMES)[number % len(_NAMES)]
         office = register.add(uow, f"{_NAMES[sector]}สมมติ {number + 1}", sector, added_for=unit)

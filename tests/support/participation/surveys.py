@@ -37,7 +37,8 @@ HEADINGS = (
 
 def form_rows(count, separator=", ", stamp=lambda at: f"{at.day}/{at.month}/{at.year + 543}, {at:%H:%M:%S}"):
     """Return the headings and the first replies to a form in Nan."""
-    dice, rows = random.Random(1), [list(HEADINGS)]
+    dice = random.Random(1)
+    rows = [list(HEADINGS)]
     for number in range(count):
         ticked = [problem for problem in PROBLEMS if dice.random() < 0.5] + (["ลิงบุกสวน, ช้างป่า"] if number == 3 else [])
         rows.append(

@@ -35,7 +35,10 @@ class _Fields(HTMLParser):
     def __init__(self, action: str) -> None:
         super().__init__()
         self.sent: dict[str, str] = {}
-        self._action, self._inside, self._select, self._area = action, False, "", ""
+        self._action = action
+        self._inside = False
+        self._select = ""
+        self._area = ""
 
     @override
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:

@@ -11,7 +11,8 @@ from workflows.data.measures import description_of, edit_measure
 from workflows.data.models import Measure
 from workflows.plans.data_requests.selection import asked_offices, default_choice
 
-UNIT, PLANNER = "TH-51", "province_strategy@TH-51"
+UNIT = "TH-51"
+PLANNER = "province_strategy@TH-51"
 WORK = {"note": "แผนงาน", "questions": "ข้อมูล"}
 
 
@@ -19,7 +20,8 @@ class Province:
     """Series 1 and 2 end in 2023, so 2024 and 2025 are requested."""
 
     def __init__(self, product):
-        self.product, self.engine = product, product.engine
+        self.product = product
+        self.engine = product.engine
         with self.engine.reading() as read:
             self.offices = asked_offices(read.session, UNIT, read.now)
         self.office = next(code for code, name in self.offices.items() if "เกษตร" in name)

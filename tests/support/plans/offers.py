@@ -28,7 +28,9 @@ class Side:
     """The writers of one plan."""
 
     def __init__(self, product: Product, key: str, role: str) -> None:
-        self.product, self.key, self.offers = product, key, f"/plans/{key}/offers"
+        self.product = product
+        self.key = key
+        self.offers = f"/plans/{key}/offers"
         self.actor = product.holder(f"{role}@{key.partition('/')[2]}").actor
         self.browser: Browser = product.browser(self.actor.id, self.actor.capacity)
 
@@ -86,7 +88,8 @@ class Side:
     def to_the_meeting(self, write: Callable[[], None], patch: pytest.MonkeyPatch) -> Iterator[tuple[str, Browser]]:
         """Send a cluster's first edition, write, and consult on the second; yields its two steps with who does each."""
         patch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
-        product, invited = self.product, [{"sector": "local", "name": "เทศบาล"}]
+        product = self.product
+        invited = [{"sector": "local", "name": "เทศบาล"}]
         product.act(self.key, "consolidate", {"note": "รวมแล้ว"})
         send(self.browser, address=f"/plans/{self.key}")
         product.act(self.key, "draft", {"edition": 1})

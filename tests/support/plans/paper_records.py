@@ -61,7 +61,8 @@ class LoneOffice:
     """The installation on its adoption day, with a plan at its first task unless `kind` is None."""
 
     def __init__(self, url, data_dir, unit="TH-55", kind=CycleKind.NEW_PLAN, *, serves=None):
-        self.unit, self.clock = unit, ManualClock(f"{ADOPTED}T09:30:00+07:00")
+        self.unit = unit
+        self.clock = ManualClock(f"{ADOPTED}T09:30:00+07:00")
         self.cycle = f"FY2571-{'REV' if kind is CycleKind.REVISION else 'NEW'}"
         self.key = f"{self.cycle}/{unit}"
         roles = ROLES["TH-55" if unit.startswith("TH-") else "NU2"]

@@ -9,16 +9,20 @@ from PIL import Image, ImageDraw
 from tests.support.files.word_files import BOLD, document, p, r
 from tests.support.imports.list_files import rewritten
 
-CENTRED, RIGHT = '<w:jc w:val="center"/>', '<w:jc w:val="right"/>'
-RAISED, LOWERED = '<w:vertAlign w:val="superscript"/>', '<w:vertAlign w:val="subscript"/>'
+CENTRED = '<w:jc w:val="center"/>'
+RIGHT = '<w:jc w:val="right"/>'
+RAISED = '<w:vertAlign w:val="superscript"/>'
+LOWERED = '<w:vertAlign w:val="subscript"/>'
 LINK = "https://example.org/water"
 WIDTHS = (600, 3400, 1350, 1350, 1350, 1350, 1350, 1450, 1750)
-_DOWN, _START = "<w:vMerge/>", '<w:vMerge w:val="restart"/>'
+_DOWN = "<w:vMerge/>"
+_START = '<w:vMerge w:val="restart"/>'
 
 
 def map_png() -> bytes:
     """Return a map of three districts and a river, 900 by 600 pixels."""
-    image, file = Image.new("RGB", (900, 600), "white"), io.BytesIO()
+    image = Image.new("RGB", (900, 600), "white")
+    file = io.BytesIO()
     draw = ImageDraw.Draw(image)
     draw.polygon([(90, 120), (380, 30), (470, 280), (160, 380)], "#b7d7a8", "black")
     draw.polygon([(380, 30), (800, 110), (830, 390), (470, 280)], "#ffe599", "black")
@@ -78,7 +82,8 @@ def _budget_table() -> str:
     def head(text: str, properties: str = "", span: int = 1) -> str:
         return _cell(p(r(text, BOLD), said=CENTRED), properties, span)
 
-    down, header = _cell("", _DOWN), "<w:trPr><w:tblHeader/></w:trPr>"
+    down = _cell("", _DOWN)
+    header = "<w:trPr><w:tblHeader/></w:trPr>"
     weirs = p("ก่อสร้างฝายชะลอน้ำ") + item("สำรวจและออกแบบ", 2) + item("ก่อสร้าง 12 แห่ง", 2)
     rows = (
         (

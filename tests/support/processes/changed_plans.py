@@ -7,7 +7,10 @@ import re
 from tests.acceptance.story import Story
 from tests.support.product import Product
 
-PLAN, UNIT, ADMIN, PLANNER = "provincial-plan", "TH-52", "system_admin@TH", "province_strategy@TH-52"
+PLAN = "provincial-plan"
+UNIT = "TH-52"
+ADMIN = "system_admin@TH"
+PLANNER = "province_strategy@TH-52"
 REVIEW = """<bpmn:userTask id="new" name="ตรวจสอบข้อกฎหมาย"><bpmn:extensionElements><zeebe:userTask />
 <zeebe:assignmentDefinition candidateGroups="province_strategy@TH-52" /><zeebe:formDefinition formId="plan-analysis" />
 </bpmn:extensionElements></bpmn:userTask>"""

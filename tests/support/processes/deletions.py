@@ -16,7 +16,8 @@ def deletable(diagram: bytes) -> tuple[list[str], list[str]]:
 
 def without(diagram: bytes, *ids: str) -> bytes:
     """Return the diagram without these elements and everything that is attached to them. The gaps stay open."""
-    root, gone = etree.fromstring(diagram), set(ids)
+    root = etree.fromstring(diagram)
+    gone = set(ids)
     while attached := [node for node in root.iter("{*}*") if gone.intersection(map(node.get, ("id", *_ENDS)))]:
         for element in attached:
             gone.update(element.xpath(".//@id"))

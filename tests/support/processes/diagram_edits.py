@@ -90,8 +90,10 @@ class DiagramEdit:
         diagram.decide(diagram.connect(gateway, onward.target), SKIP_CONDITION)
 
     def _swap(self, diagram):
-        first, second = self._outline(self.step), self._outline(self.neighbour)
-        between, behind = _onward(first), _onward(second)
+        first = self._outline(self.step)
+        second = self._outline(self.neighbour)
+        between = _onward(first)
+        behind = _onward(second)
         if behind is None:
             raise ChangeRefused(why="several")
         diagram.redirect([flow.id for flow in first.flows(before=True, approval=False)], self.neighbour)

@@ -41,8 +41,11 @@ from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.states import CycleKind, FileRole
 
-PROVINCE, NEIGHBOUR, LATECOMER = "TH-55", "TH-54", "TH-56"
-CLUSTER, NATION = "NU2", "TH"
+PROVINCE = "TH-55"
+NEIGHBOUR = "TH-54"
+LATECOMER = "TH-56"
+CLUSTER = "NU2"
+NATION = "TH"
 AGENCY = "TH-55-A1"
 COMMENT = "ตามที่เสนอ"
 _BEGINNING = "2026-11-24T09:30:00+07:00"
@@ -186,7 +189,8 @@ class PlanningCase:
                 commands.reissue_due(uow, self.cycle, step="announcement", due=due, reason=COMMENT, order_ref="ว 2")
 
     def _urgency(self, task):
-        step, late = (task.element_id, _unit_of(task.business_key)), self.route.late
+        step = (task.element_id, _unit_of(task.business_key))
+        late = self.route.late
         return late.index(step) if step in late else -1, task.element_id in _SHORTCUTS
 
     def _outcome(self, task):
@@ -200,7 +204,8 @@ class PlanningCase:
         return planned[turn] if turn < len(planned) else _USUAL_OUTCOMES.get(step)
 
     def _answer(self, task):
-        step, position = task.element_id, task.candidate_groups[0]
+        step = task.element_id
+        position = task.candidate_groups[0]
         outcome = self._outcome(task)
         plans = [task.variables.get("plan") or {"plan_key": task.business_key}]
         if step == "record_letter":
@@ -217,7 +222,8 @@ class PlanningCase:
 
     def _do_work(self, task):
         """Do what people do outside a task's form before they complete it."""
-        step, key = task.element_id, task.business_key
+        step = task.element_id
+        key = task.business_key
         if step in _WRITING and task.process_id != "action-plan":
             self._upload(key)
         elif step in {"call", "propose", "rank", "committee_resolution"} and task.process_id == "action-plan":
@@ -233,7 +239,8 @@ class PlanningCase:
                 uow.session.execute(waiting.values(state=PrintState.READY, due_at=None))
 
     def _answers(self, task):
-        step, today = task.element_id, day_of(self.clock.now())
+        step = task.element_id
+        today = day_of(self.clock.now())
         if step in _WRITING and task.process_id != "action-plan":
             return {"edition": self._edition(task.business_key), "substance_changed": False}
         if step == "plan_meeting":
@@ -287,7 +294,8 @@ class PlanningCase:
 
     def _record_letter(self, task, outcome):
         """Record the cabinet's decision from a letter, and let a second person confirm it."""
-        document, today = self._document(task.business_key), day_of(self.clock.now())
+        document = self._document(task.business_key)
+        today = day_of(self.clock.now())
         letter = Letter(f"นร 1112/ว {task.id}", today, Attachment("scan.pdf", self._file()))
         decision = ReportedDecision(Body.CABINET, outcome, today, reason=COMMENT)
         fix_by = today + dt.timedelta(days=30) if outcome is Outcome.DEFER else None

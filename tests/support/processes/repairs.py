@@ -23,7 +23,8 @@ def chosen(office: Office, run: str, act: str, **more: str) -> dict[str, Any]:
 
 def put_right(browser: Browser, office: Office, run: str, act: str, **more: str) -> Any:
     """Preview a repair, then submit it with a reason."""
-    address, form = f"/processes/runs/{run}/repair", chosen(office, run, act, **more)
+    address = f"/processes/runs/{run}/repair"
+    form = chosen(office, run, act, **more)
     seen = browser.post(address, {**form, "do": "preview"})
     assert seen.status_code == 200, seen.text
     return browser.post(address, {**form, **hidden(seen.text), "reason": WHY, "do": "repair"})

@@ -9,7 +9,8 @@ from engine import with_layout
 from tests.support.engine.bpmn import process
 from tests.support.web import DECIDE_FORM, GOVERNOR
 
-FIRST, SECOND = "demo-th-system-admin", "demo-th-second-admin"
+FIRST = "demo-th-system-admin"
+SECOND = "demo-th-second-admin"
 """The administrators of the demo."""
 LAW = "พ.ร.ฎ. พ.ศ. 2565 มาตรา 14"
 

@@ -25,7 +25,8 @@ CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระ�
 
 def plant(walls: Walls, unit: str) -> None:
     """Work on a province's plan, writing its marker word into every text."""
-    word, key = CANARIES[unit], f"{CYCLE}/{unit}"
+    word = CANARIES[unit]
+    key = f"{CYCLE}/{unit}"
     planner = _planner(walls, unit)
     act = walls.product.act
     act(key, "work_plan", {"note": f"แผนงาน {word}", "questions": f"ข้อมูล {word}"})
@@ -36,7 +37,8 @@ def plant(walls: Walls, unit: str) -> None:
     walls.product.engine.start("wall", {"who": f"governor@{unit}", "next": f"governor@{unit}", "word": word}, key)
     drafting = walls.product.task(key, "draft")
     with walls.product.engine.unit_of_work(SYSTEM) as uow:
-        session, now = uow.session, uow.now
+        session = uow.session
+        now = uow.now
         document = session.scalars(select(Document).where(Document.plan_key == key)).one()
         stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
         edition = file_copies.working_edition(session, document, actor=planner, now=now)

@@ -34,7 +34,9 @@ FAR: Final = {
 BY_ORDER: Final = ("governor", "province_strategy", "nesdc", "system_admin")
 """Roles in which somebody acts by order, and somebody else did until the order expired."""
 
-ANONYMOUS, NO_POSITION, ELSEWHERE = "anonymous", "no_position", "elsewhere"
+ANONYMOUS = "anonymous"
+NO_POSITION = "no_position"
+ELSEWHERE = "elsewhere"
 
 
 @dataclass(frozen=True, slots=True)

@@ -118,7 +118,8 @@ def build_walls(path: Path, folder: Path) -> Walls:
 
 def _people(product: Product) -> None:
     with product.engine.unit_of_work(SYSTEM) as uow:
-        session, now = uow.session, uow.now
+        session = uow.session
+        now = uow.now
         for kind in IN_PROVINCES:
             code = FAR[kind]
             add_unit(session, code, kind=kind, parent="TH-81", name_th=f"หน่วย {code}", name_en=code, sector=kind)
@@ -133,7 +134,8 @@ def _people(product: Product) -> None:
                 appoint(session, person, office_of(identity), start=now, actor=SYSTEM, now=now)
             session.flush()
         for role in ROLES.values():
-            person, office = _colleague(role.code), group(role.code, HOME[role.level])
+            person = _colleague(role.code)
+            office = group(role.code, HOME[role.level])
             register_person(session, f"เพื่อนร่วมงาน {role.code}", person_id=person)
             if role.sole:
                 _order(session, person, office, now)
@@ -200,9 +202,12 @@ def _plans(world: Walls) -> None:
     product.open_cycle(["TH-81"], fiscal_year=2576)
     product.open_cycle(["TH-52"], fiscal_year=2566)
     with product.engine.unit_of_work(SYSTEM) as uow:
-        session, store, now = uow.session, product.app.extensions["saanphaen"].files, uow.now
+        session = uow.session
+        store = product.app.extensions["saanphaen"].files
+        now = uow.now
         finished = session.scalars(select(Document).where(Document.plan_key == FINISHED)).one()
-        finished.state, finished.submitted_at = DocumentState.ANNOUNCED, now
+        finished.state = DocumentState.ANNOUNCED
+        finished.submitted_at = now
         stored = store.put(io.BytesIO(PDF))
         image = store.put_opaque(io.BytesIO(picture()))
         for document_id in session.scalars(select(Document.id)).all():
@@ -381,7 +386,9 @@ def _staff_list(world: Walls) -> None:
 def _tasks(world: Walls) -> None:
     engine = world.product.engine
     for identity in identities():
-        identity_name, office, person = identity.name, office_of(identity), person_of(identity)
+        identity_name = identity.name
+        office = office_of(identity)
+        person = person_of(identity)
         other = "cabinet@TH" if identity.role != "cabinet" else "nesdc@TH"
         if identity_name.startswith("far-"):
             world.tasks[identity.role, "far"] = _start(world, office, other).id

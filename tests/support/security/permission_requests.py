@@ -157,7 +157,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<int:file_id>", world.files.get(FILES.get(thing, ("", ""))[1], UNKNOWN_ID)
         yield "<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>", "preview.png"
     if "<cycle>/<unit>" in address:
-        plan, part = PLANS.get(thing, ""), ""
+        plan = PLANS.get(thing, "")
+        part = ""
         if "<int:file_id>" in address:
             plan, part = FILES[thing]
             part += "-content" if "/content" in address or "/papers" in address else ""

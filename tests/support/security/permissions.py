@@ -18,7 +18,9 @@ from tests.support.web import token_of
 from web.core.http.cookies import NAME, SECURE_NAME
 
 CYCLE: Final = "FY2571-NEW"
-LAMPANG, LAMPHUN, KRABI = f"{CYCLE}/TH-52", f"{CYCLE}/TH-51", f"{CYCLE}/TH-81"
+LAMPANG = f"{CYCLE}/TH-52"
+LAMPHUN = f"{CYCLE}/TH-51"
+KRABI = f"{CYCLE}/TH-81"
 FINISHED: Final = "FY2566-NEW/TH-52"
 FAR_CYCLE: Final = "FY2576-NEW"
 FEED_SECRET: Final = "of-the-governors-dates"
@@ -93,12 +95,15 @@ class Walls:
     @contextmanager
     def starting_here(self) -> Iterator[None]:
         """Make `restore` return to the current state until the block ends."""
-        before, self._kept = self._kept, sqlite3.connect(":memory:")
+        before = self._kept
+        self._kept = sqlite3.connect(":memory:")
         self.keep()
         yield
         self._kept.close()
         self._kept = before
-        self._seen, self._tables, self._rows = -1, -1, None
+        self._seen = -1
+        self._tables = -1
+        self._rows = None
 
     def has_changed(self) -> bool:
         """Return whether the database has changed since the last snapshot or restore."""

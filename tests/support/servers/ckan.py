@@ -49,7 +49,8 @@ class CkanSite(ThreadingHTTPServer):
 
     def __init__(self, port: int = 0, prefix: str = "") -> None:
         super().__init__(("127.0.0.1", port), _Handler)
-        self.prefix, self.url = prefix, f"http://127.0.0.1:{self.server_port}{prefix}"
+        self.prefix = prefix
+        self.url = f"http://127.0.0.1:{self.server_port}{prefix}"
         self.packages: dict[str, dict[str, Any]] = {}
         self.files: dict[str, bytes] = {}
         self.overrides: dict[str, Response] = {}
@@ -113,7 +114,8 @@ class CkanSite(ThreadingHTTPServer):
         matches = [
             package for _name, package in sorted(self.packages.items()) if query.get("q", "") in package["title"]
         ]
-        start, rows = int(query.get("start", 0)), min(int(query.get("rows", 10)), self.rows_max)
+        start = int(query.get("start", 0))
+        rows = min(int(query.get("rows", 10)), self.rows_max)
         return success({"count": len(matches), "results": matches[start : start + rows]})
 
     def _records(self, query: dict[str, str]) -> Response:
@@ -124,7 +126,8 @@ class CkanSite(ThreadingHTTPServer):
         except UnicodeDecodeError:
             rows = csv.DictReader(io.StringIO(content.decode("cp874")))
         records = [{"_id": number, **row} for number, row in enumerate(rows, 1)]
-        offset, limit = int(query.get("offset", 0)), min(int(query.get("limit", 100)), self.rows_max)
+        offset = int(query.get("offset", 0))
+        limit = min(int(query.get("limit", 100)), self.rows_max)
         if offset and "sort" not in query:  # PostgreSQL promises no order without it.
             records.reverse()
         return success(

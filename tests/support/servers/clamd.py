@@ -66,7 +66,8 @@ class _Talk(socketserver.StreamRequestHandler):
 
     @override
     def handle(self) -> None:
-        clamd, command = self.server.clamd, b""
+        clamd = self.server.clamd
+        command = b""
         while not command.endswith(b"\0"):
             command += self.rfile.read(1)
         if command == b"zPING\0":

@@ -49,7 +49,8 @@ class HttpMock:
     """Records requests. Set `response` to a status and a JSON body to override the normal behaviour."""
 
     def __init__(self):
-        self.requests, self.response = [], None
+        self.requests = []
+        self.response = None
 
     @contextmanager
     def running(self, tls=None):
@@ -77,7 +78,8 @@ class ProxyMock(HttpMock):
 
     def __init__(self, destination, authorization):
         super().__init__()
-        self.destination, self.authorization = destination, authorization
+        self.destination = destination
+        self.authorization = authorization
 
     def handle(self, request):
         if request.headers["Proxy-Authorization"] != self.authorization:
@@ -99,7 +101,10 @@ class LineMock(HttpMock):
 
     def __init__(self):
         super().__init__()
-        self.limit, self.used, self.texts, self._keys = None, 0, [], set()
+        self.limit = None
+        self.used = 0
+        self.texts = []
+        self._keys = set()
 
     @property
     def settings(self):
@@ -142,7 +147,9 @@ class TokenMock(HttpMock):
     def __init__(self):
         super().__init__()
         self.client_id = str(uuid.uuid4())  # so that no test sees another's cached token
-        self.refresh_token, self.rotates, self.valid = "1//refresh", False, []
+        self.refresh_token = "1//refresh"
+        self.rotates = False
+        self.valid = []
 
     def handle(self, request):
         form = dict(parse_qsl(request.body.decode()))

@@ -20,7 +20,8 @@ from typing_extensions import override
 from engine import SystemClock
 from web.core.config.providers import Provider
 
-CLIENT, SECRET = "saanphaen", "a secret+of/the%20client:1"
+CLIENT = "saanphaen"
+SECRET = "a secret+of/the%20client:1"
 
 
 class OpenIdProvider:

@@ -25,13 +25,16 @@ class Subscriber:
     """A browser with a push subscription. It sends `keys` to the server."""
 
     def __init__(self) -> None:
-        self._key, self._auth = ec.generate_private_key(ec.SECP256R1()), os.urandom(16)
+        self._key = ec.generate_private_key(ec.SECP256R1())
+        self._auth = os.urandom(16)
         self._point = self._key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
         self.keys = json.dumps({"p256dh": _text(self._point), "auth": _text(self._auth)})
 
     def read(self, body: bytes) -> dict[str, str]:
         """Read a notice: RFC 8188 (one record of aes128gcm) with the keys of RFC 8291, section 3.4."""
-        salt, length, sender = body[:16], body[20], body[21 : 21 + body[20]]
+        salt = body[:16]
+        length = body[20]
+        sender = body[21 : 21 + body[20]]
         shared = self._key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), sender))
         secret = _derived(shared, self._auth, b"WebPush: info\0" + self._point + sender, 32)
         key = _derived(secret, salt, b"Content-Encoding: aes128gcm\0", 16)

@@ -15,9 +15,13 @@ class XOAuth2Server(socketserver.ThreadingTCPServer):
 
     def __init__(self, tls, valid_tokens):
         super().__init__(("127.0.0.1", 0), _Session)
-        self.tls, self.valid_tokens = tls, valid_tokens
-        self.mechanisms, self.challenges, self.rejection = "LOGIN XOAUTH2", False, "535 5.7.3 Unsuccessful"
-        self.attempts, self.emails = 0, []
+        self.tls = tls
+        self.valid_tokens = valid_tokens
+        self.mechanisms = "LOGIN XOAUTH2"
+        self.challenges = False
+        self.rejection = "535 5.7.3 Unsuccessful"
+        self.attempts = 0
+        self.emails = []
 
 
 class _Session(socketserver.StreamRequestHandler):

@@ -52,7 +52,8 @@ class OnOneLine(Postgres):
 
     def fill_once(self, url: str, name: Hashable, fill: Callable[[], None]) -> None:
         """Fill an untouched database and keep a copy; the next one is exchanged for a copy of that."""
-        database, self._newest = make_url(url).database, None
+        database = make_url(url).database
+        self._newest = None
         if name in self._filled:
             self._run(f'DROP DATABASE "{database}"')
             self._run(f'CREATE DATABASE "{database}" TEMPLATE "{self._filled[name]}" STRATEGY file_copy')

@@ -22,7 +22,8 @@ class WarmPages:
     """A pool of pages with separate cookies and storage. Clock and network changes are not reset."""
 
     def __init__(self, chromium: Browser, address: str) -> None:
-        self._chromium, self._address = chromium, address
+        self._chromium = chromium
+        self._address = address
         self._free: list[Page] = []
 
     @contextmanager

@@ -23,7 +23,9 @@ class Clicks:
     """Counts presses of links, buttons, checkboxes and radio buttons, and separately the fields typed or selected."""
 
     def __init__(self, pages, task):
-        self._pages, self._page, self._task = pages, pages.page, task
+        self._pages = pages
+        self._page = pages.page
+        self._task = task
         self._form = pages.page.locator(f"#task-form-{task.id}")
         self.clicks = self.fields = 0
 
@@ -103,7 +105,8 @@ class Clicks:
         kind = field.first.evaluate("field => field.type")
         if kind == "radio":
             code = str(value).lower() if isinstance(value, bool) else value
-            field, value = field.and_(self._page.locator(f"[value='{code}']")), True
+            field = field.and_(self._page.locator(f"[value='{code}']"))
+            value = True
         is_choice = kind in {"radio", "checkbox"}
         if field.is_checked() == value if is_choice else field.input_value() == str(value):
             return

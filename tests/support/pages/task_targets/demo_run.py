@@ -37,12 +37,14 @@ class DemoRun(Player):
     """The application on a loaded demo. `visit(task, scene)` sees each task first, and may complete it."""
 
     def __init__(self, folder, now):
-        url, self.clock = f"sqlite:///{folder / 'demo.db'}", _Clock(now)
+        url = f"sqlite:///{folder / 'demo.db'}"
+        self.clock = _Clock(now)
         self.engine = open_engine(url, clock=self.clock)
         settings = Settings(database_url=url, data_dir=folder, secret_key="k" * 40, demo=True).with_demo_mailbox()
         self.app = create_app(settings, engine=self.engine, people=OrganizationDirectory())
         self.visit = lambda _task, _scene: None
-        cast, store = partial(office_holder, self.engine), DirectoryStore(folder / "files")
+        cast = partial(office_holder, self.engine)
+        store = DirectoryStore(folder / "files")
         super().__init__(self.engine, clock=self.clock, cast=cast, store=store)
 
     def actor(self, position):

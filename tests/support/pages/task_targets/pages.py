@@ -60,7 +60,9 @@ class TaskPages:
     """A browser page that opens each task as a person who may do it."""
 
     def __init__(self, run, page, address):
-        self.run, self.page, self.address = run, page, address
+        self.run = run
+        self.page = page
+        self.address = address
         self.measured = []
         self._signed_in = None
 
@@ -88,11 +90,13 @@ class TaskPages:
 
     def measure(self, task, *, axe=False):
         """Open an unclaimed task and measure it at both widths. `SHOTS` names a folder for screenshots."""
-        page, name = self.page, name_of(task)
+        page = self.page
+        name = name_of(task)
         assert task.assignee is None, name
         assert page.goto(f"{self.address}/tasks/{task.id}").status == 200, name
         assert page.locator("html").get_attribute("lang") == "th"
-        sizes, problems = {}, []
+        sizes = {}
+        problems = []
         for size, (width, height) in SIZES.items():
             page.set_viewport_size({"width": width, "height": height})
             page.evaluate("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
@@ -102,7 +106,8 @@ class TaskPages:
             if folder := os.environ.get("SHOTS"):
                 repeat = sum(measurement.name == name for measurement in self.measured)
                 page.screenshot(path=f"{folder}/{name}-{width}{f'-{repeat + 1}' if repeat else ''}.png", full_page=True)
-        desk, phone = sizes["desk"], sizes["phone"]
+        desk = sizes["desk"]
+        phone = sizes["phone"]
         result = Measurement(
             name=name,
             plan=task.business_key,
