@@ -36,7 +36,7 @@ class Climber:
         self._ours.send(now)
 
     def wait(self) -> None:
-        """Wait until it has found nothing more to do."""
+        """Wait until the worker has no due jobs left."""
         if not self._ours.poll(_PATIENCE):
             raise TimeoutError("Expected a worker that comes to an end, but it works on and on.")
         self._ours.recv()
