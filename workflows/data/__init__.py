@@ -1,1 +1,1 @@
-"""This area holds the data catalogue of measures, their series and their sourced values."""
+"""The data catalogue, which stores measures, their series and their values with sources."""

@@ -1,4 +1,4 @@
-"""What the data area contributes to the engine."""
+"""Declares the commands and the search index that the data catalogue adds to the engine."""
 
 from __future__ import annotations
 

@@ -36,13 +36,16 @@ _BELOW_PROVINCE: Final = re.compile(r"(\d\d)\d\d(\d\d)?", re.ASCII)
 
 
 def level_of(code: str) -> Level:
-    """Return the level of an area code, or raise `UnknownArea`. An empty code is a place."""
+    """Return the level of an area code, or raise `UnknownArea`.
+
+    An empty code means a named place that is not an administrative area.
+    """
     if _is_province(code):
         return Level.PROVINCE
-    if (found := _BELOW_PROVINCE.fullmatch(code)) and _is_province(f"TH-{found[1]}"):
-        return Level.TAMBON if found[2] else Level.DISTRICT
-    others = {Level.PLACE: ("",), Level.NATION: (NATION,), Level.REGION: regions(), Level.CLUSTER: clusters()}
-    for level, codes in others.items():
+    if (match := _BELOW_PROVINCE.fullmatch(code)) and _is_province(f"TH-{match[1]}"):
+        return Level.TAMBON if match[2] else Level.DISTRICT
+    codes_by_level = {Level.PLACE: ("",), Level.NATION: (NATION,), Level.REGION: regions(), Level.CLUSTER: clusters()}
+    for level, codes in codes_by_level.items():
         if code in codes:
             return level
     raise UnknownArea(field="area", area=code)

@@ -23,8 +23,8 @@ JUMP_FACTOR: Final = 10
 _MAX_DIGITS: Final = 20
 _MAX_DECIMALS: Final = 30
 _LAST_DAY: Final = dt.date(2199, 12, 31)
-_STATUSES: Final = {one.value: one.value for one in Status}
-_REASONS: Final[dict[str, str]] = {one.value: one.value for one in Missing}
+_STATUSES: Final = {status.value: status.value for status in Status}
+_REASONS: Final[dict[str, str]] = {reason.value: reason.value for reason in Missing}
 _REPORTED: Final = VersionKind.REPORTED.value
 _WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
 
@@ -46,7 +46,7 @@ class Comparison:
         self._numbers: dict[int, list[tuple[str, str]]] = {}
 
     def add(self, one: Observation, target: Target) -> None:
-        """Compare one more observation."""
+        """Compare an observation, add the outcome to `changes` and queue any new version in `pending`."""
         established = ESTABLISHED.get(target.area)
         if established and one.number == 0 and first_day(one.period, target.kind) < established:
             one = one._replace(number=None, missing=Missing.NO_DATA)
@@ -75,33 +75,40 @@ class Comparison:
             jump = self._jump(one, target.id) if target.id else None
         self.changes.items.append(Change(one, outcome, before, source, jump))
 
-    def _version(self, one: Observation, target: Target, version: int) -> Version:
-        source = one.source or self._origin.source
+    def _version(self, observation: Observation, target: Target, version: int) -> Version:
+        """Validate an observation and convert it into an unsaved version."""
+        source = observation.source or self._origin.source
         if (batch_id := self._batch_ids.get(source)) is None:
             batch_id = self._batch_ids[source] = -1 - len(self._batch_ids)
             self.history.batches[batch_id] = BatchFacts(source, source_key(source), self._origin.channel)
-        if (status := _STATUSES.get(one.status)) is None:
+        if (status := _STATUSES.get(observation.status)) is None:
             raise InvalidField(f"The status must be one of {', '.join(Status)}.", field="status")
-        number, missing, day = _reason(one) if one.number is None else (_checked_text(one.number), None, None)
+        number, missing, day = (
+            _reason(observation) if observation.number is None else (_checked_text(observation.number), None, None)
+        )
         late = False
-        return Version(target.id, one.period, version, _REPORTED, number, missing, day, status, late, batch_id)
+        return Version(target.id, observation.period, version, _REPORTED, number, missing, day, status, late, batch_id)
 
     def _repeated(self, new: Version, earlier: Sequence[Version]) -> Outcome | None:
-        """Handle a period that one source states twice. The first number counts, so a second import adds nothing."""
-        for one in earlier:
+        """Return the outcome for a period that one source states twice, or None if this is no repeat.
+
+        The first number is used, so importing the same file again adds nothing.
+        """
+        for earlier_version in earlier:
             if new.number is None:
-                return Outcome.UNCHANGED if one.number is None else Outcome.KEPT
-            if one.number == new.number:
+                return Outcome.UNCHANGED if earlier_version.number is None else Outcome.KEPT
+            if earlier_version.number == new.number:
                 return Outcome.UNCHANGED
-            if one.number is not None and not self._other_source(one, new):
+            if earlier_version.number is not None and not self._other_source(earlier_version, new):
                 return Outcome.DUPLICATE
         return None
 
     def _outcome(self, new: Version, current: Version, versions: Sequence[Version]) -> Outcome:
+        """Return the outcome of a new version for a period that already has a current version."""
         batches = self.history.batches
         source, current_source = batches[new.batch_id].key, batches[current.batch_id].key
-        same = _content(new) == _content(current)
-        repeats = same and source in {"", current_source}
+        same_content = _content(new) == _content(current)
+        repeats = same_content and source in {"", current_source}
         if self._origin.channel == Channel.MANUAL:  # a person can also correct just the citation
             origin, cited = self._origin, batches[current.batch_id]
             same_citation = (origin.url, origin.published_on) == (cited.url, cited.published_on) and not origin.note
@@ -112,15 +119,16 @@ class Comparison:
         if new.number is None:
             if current.number is not None:
                 return Outcome.KEPT
-            return Outcome.UNCHANGED if same or new.missing == Missing.NO_DATA else Outcome.REVISED
-        own = [
-            one
-            for one in self.history.reports(versions)
-            if batches[one.batch_id].key == source and batches[one.batch_id].channel != Channel.MANUAL
+            return Outcome.UNCHANGED if same_content or new.missing == Missing.NO_DATA else Outcome.REVISED
+        source_reports = [
+            report
+            for report in self.history.reports(versions)
+            if batches[report.batch_id].key == source and batches[report.batch_id].channel != Channel.MANUAL
         ]
-        return self._number_outcome(new, current, own[-1] if own else None)
+        return self._number_outcome(new, current, source_reports[-1] if source_reports else None)
 
     def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> Outcome:
+        """Return the outcome of a new number. `last_report` is the previous report of the same source."""
         # A source that repeats itself does not overturn a correction or reopen a choice.
         if last_report is not None and _content(last_report) == _content(new) and not self._replaces(new, current):
             return Outcome.UNCHANGED
@@ -133,29 +141,30 @@ class Comparison:
         return Outcome.UNCHANGED if last_report is None else Outcome.REVISED
 
     def _replaces(self, new: Version, current: Version) -> bool:
-        """Tell whether a file follows another from the same source, even if only one of them names that source."""
+        """Return whether a file follows another from the same source, even if only one names that source."""
         are_files = self._origin.channel == self.history.batches[current.batch_id].channel == Channel.IMPORT
         return are_files and current.decision_id is None and not self._other_source(current, new)
 
-    def _other_source(self, one: Version, other: Version) -> bool:
-        keys = {self.history.batches[version.batch_id].key for version in (one, other)}
+    def _other_source(self, first: Version, second: Version) -> bool:
+        """Return whether two versions both name a source and these sources differ."""
+        keys = {self.history.batches[version.batch_id].key for version in (first, second)}
         return len(keys - {""}) > 1
 
-    def _jump(self, one: Observation, series_id: int) -> Decimal | None:
+    def _jump(self, observation: Observation, series_id: int) -> Decimal | None:
         """Return the stored number of this or the closest earlier period, if it is more than tenfold apart."""
         if (numbers := self._numbers.get(series_id)) is None:
             current = filter(None, map(current_of, self.history.series[series_id].values()))
             numbers = sorted((row.period, row.number) for row in current if row.number and row.number != "0")
             self._numbers[series_id] = numbers
-        if not numbers or not one.number:
+        if not numbers or not observation.number:
             return None
-        last = Decimal(numbers[max(bisect_right(numbers, one.period, key=itemgetter(0)) - 1, 0)][1])
-        return last if is_jump(last, one.number) else None
+        last = Decimal(numbers[max(bisect_right(numbers, observation.period, key=itemgetter(0)) - 1, 0)][1])
+        return last if is_jump(last, observation.number) else None
 
 
-def is_jump(one: Decimal, other: Decimal) -> bool:
-    """Tell whether two numbers differ more than tenfold. Zeros are not compared."""
-    small, large = sorted((abs(one), abs(other)))
+def is_jump(first: Decimal, second: Decimal) -> bool:
+    """Return whether two numbers differ more than tenfold. Zeros are not compared."""
+    small, large = sorted((abs(first), abs(second)))
     return 0 < small * JUMP_FACTOR < large
 
 
@@ -164,6 +173,7 @@ def _content(version: Version) -> tuple[str | None, ...]:
 
 
 def _checked_text(number: Decimal) -> str:
+    """Return a number as text, or raise `InvalidNumber` if it is not finite or has too many digits."""
     if number.is_finite() and (not number or -_MAX_DECIMALS <= number.adjusted() < _MAX_DIGITS):
         text = number_text(number)
         if len(text) <= _MAX_DECIMALS or len(text.partition(".")[2]) <= _MAX_DECIMALS:
@@ -171,11 +181,12 @@ def _checked_text(number: Decimal) -> str:
     raise InvalidNumber(field="number")
 
 
-def _reason(one: Observation) -> tuple[None, str, str | None]:
-    if (reason := _REASONS.get(one.missing)) is None:
+def _reason(observation: Observation) -> tuple[None, str, str | None]:
+    """Validate an observation without a number, and return its `number`, `missing` and `expected_on`."""
+    if (reason := _REASONS.get(observation.missing)) is None:
         raise InvalidField(f"The reason for no number must be one of {', '.join(Missing)}.", field="missing")
     if reason != Missing.EXPECTED:
         return None, reason, None
-    if one.expected_on is None or one.expected_on > _LAST_DAY:
+    if observation.expected_on is None or observation.expected_on > _LAST_DAY:
         raise InvalidField("An expected value needs a date in the Common Era.", field="expected_on")
-    return None, reason, one.expected_on.isoformat()
+    return None, reason, observation.expected_on.isoformat()

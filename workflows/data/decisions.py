@@ -1,4 +1,7 @@
-"""Choosing between sources, undoing batches and withdrawing series. All append versions and delete nothing."""
+"""Commands that choose between sources, undo batches and withdraw series.
+
+All of them append versions and delete nothing.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,7 @@ class Disagreement(NamedTuple):
     period: str
     candidates: list[Version]  # the current version, then the last report of each other source
     last_version: int
-    is_open: bool  # the owner has not chosen since it arose
+    is_open: bool  # the owner has not chosen a source since the disagreement arose
 
 
 class Choice(NamedTuple):
@@ -49,40 +52,59 @@ def disagreements(session: Session, measure_id: int) -> list[Disagreement]:
     if not cells:
         return []
     history = History(session, {series_id for _, series_id in cells})
-    found = (_disagreement(history, history.series[one][period]) for period, one in sorted(cells, reverse=True))
-    return [one for one in found if one is not None]
+    candidates = (
+        _disagreement(history, history.series[series_id][period]) for period, series_id in sorted(cells, reverse=True)
+    )
+    return [disagreement for disagreement in candidates if disagreement is not None]
 
 
 def open_disagreements(session: Session, measure_id: int) -> list[tuple[int, str]]:
     """Return the series and periods for which the owner has yet to choose a source."""
-    return [(one.series_id, one.period) for one in disagreements(session, measure_id) if one.is_open]
+    return [
+        (disagreement.series_id, disagreement.period)
+        for disagreement in disagreements(session, measure_id)
+        if disagreement.is_open
+    ]
 
 
 def choices_for_source(session: Session, measure_id: int, source: str, last_batch_id: int) -> list[Choice]:
-    """Return a source's version of every open period, except those with reports after the last batch seen."""
-    cells = [one for one in disagreements(session, measure_id) if one.is_open]
-    used = Batch.id.in_({version.batch_id for one in cells for version in one.candidates})
-    own = {one.id for one in session.scalars(select(Batch).where(used)) if text_key(one.source) == text_key(source)}
+    """Return choices that settle every open disagreement in favour of one source.
+
+    Periods with a report after `last_batch_id`, the last batch that the user saw, are skipped.
+    """
+    cells = [cell for cell in disagreements(session, measure_id) if cell.is_open]
+    is_candidate_batch = Batch.id.in_({version.batch_id for cell in cells for version in cell.candidates})
+    source_batch_ids = {
+        batch.id
+        for batch in session.scalars(select(Batch).where(is_candidate_batch))
+        if text_key(batch.source) == text_key(source)
+    }
     return [
-        Choice(one.series_id, one.period, version.version, one.last_version)
-        for one in cells
-        for version in one.candidates
-        if version.batch_id in own and all(other.batch_id <= last_batch_id for other in one.candidates)
+        Choice(cell.series_id, cell.period, version.version, cell.last_version)
+        for cell in cells
+        for version in cell.candidates
+        if version.batch_id in source_batch_ids and all(other.batch_id <= last_batch_id for other in cell.candidates)
     ]
 
 
 def choose(
     session: Session, measure_id: int, choices: Sequence[Choice], *, actor: Actor, now: dt.datetime, note: str = ""
 ) -> int:
-    """Record which source counts, and return how many choices are new. Raise `DataChanged` for an outdated one."""
+    """Record which source to use for each period, and return how many choices are new.
+
+    Raise `DataChanged` if a choice is outdated.
+    """
     measure = lock_measure(session, measure_id, actor=actor, now=now)
-    cells = {(one.series_id, one.period): one for one in disagreements(session, measure_id)}
+    cells = {
+        (disagreement.series_id, disagreement.period): disagreement
+        for disagreement in disagreements(session, measure_id)
+    }
     chosen = []
     for choice in choices:
         cell = cells.pop((choice.series_id, choice.period), None)
         if cell is None or choice.last_version not in {None, cell.last_version}:
             raise DataChanged
-        row = next((one for one in cell.candidates if one.version == choice.version), None)
+        row = next((candidate for candidate in cell.candidates if candidate.version == choice.version), None)
         if row is None:
             raise DataChanged
         if cell.is_open or row is not cell.candidates[0]:
@@ -96,7 +118,10 @@ def choose(
 
 
 def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.datetime, note: str = "") -> int:
-    """Restore what was current without some batches, and return how many values change. Later revisions stay."""
+    """Undo batches by restoring the earlier values, and return how many values change.
+
+    Revisions that were recorded after these batches stay current.
+    """
     access = access_of(session, actor, now)
     catalogues = set(session.scalars(select(Batch.catalogue).where(Batch.id.in_(batch_ids))))
     if not catalogues:
@@ -107,13 +132,16 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
     lock_catalogue(session, catalogue)
     ids = set(batch_ids) - set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(batch_ids))))
     series = select(Value.series_id).where(Value.batch_id.in_(ids)).distinct()
-    touched = select(Series.measure_id).where(Series.id.in_(series))
-    measures = list(session.scalars(select(Measure).where(Measure.id.in_(touched))))
+    measure_ids = select(Series.measure_id).where(Series.id.in_(series))
+    measures = list(session.scalars(select(Measure).where(Measure.id.in_(measure_ids))))
     for measure in measures:
         access.require_edit(measure)
     origin = Origin(Channel.UNDO, note=note)
-    undone = {one: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=one) for one in sorted(ids)}
-    rows = [after._replace(decision_id=undone[before.batch_id]) for before, after in undo_changes(session, ids)]
+    undo_batch_ids = {
+        batch_id: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=batch_id)
+        for batch_id in sorted(ids)
+    }
+    rows = [after._replace(decision_id=undo_batch_ids[before.batch_id]) for before, after in undo_changes(session, ids)]
     append(session, rows)
     _archive_emptied(session, measures, actor, now)
     expiry.refresh(session, measures, now)
@@ -154,19 +182,26 @@ def withdraw_series(
 
 
 def _disagreement(history: History, versions: Sequence[Version]) -> Disagreement | None:
+    """Return the disagreement among the versions of one period, or None if the sources agree."""
     current = current_of(versions)
     if current is None:
         return None
-    by_source = {history.batches[one.batch_id].key: one for one in history.reports(versions)}
-    own = history.batches[current.batch_id].key
+    by_source = {history.batches[report.batch_id].key: report for report in history.reports(versions)}
+    current_source = history.batches[current.batch_id].key
     others = [
-        one for key, one in by_source.items() if key not in {"", own} and one.number not in {None, current.number}
+        report
+        for key, report in by_source.items()
+        if key not in {"", current_source} and report.number not in {None, current.number}
     ]
     if not others:
         return None
-    choices = [one for one in versions if one.kind == VersionKind.CHOSEN and not history.batches[one.batch_id].undone]
+    choices = [
+        version
+        for version in versions
+        if version.kind == VersionKind.CHOSEN and not history.batches[version.batch_id].undone
+    ]
     settled = choices[-1].version if choices else 0
-    is_open = any(one.kind == VersionKind.ALTERNATIVE and one.version > settled for one in others)
+    is_open = any(report.kind == VersionKind.ALTERNATIVE and report.version > settled for report in others)
     return Disagreement(current.series_id, current.period, [current, *others], len(versions), is_open)
 
 
@@ -176,19 +211,21 @@ def _withdrawn(current: Version) -> Version:
 
 
 def _restored(history: History, versions: Sequence[Version], current: Version) -> Version:
-    left = history.valid(versions)
-    if not left:
+    """Return the version that replaces an undone one: an earlier valid version, or else a withdrawal."""
+    remaining = history.valid(versions)
+    if not remaining:
         return _withdrawn(current)
-    earlier = current_of(left)
-    if earlier is None or earlier.number is None:  # then another source's number has nothing left to disagree with
-        earlier = left[-1]
+    earlier = current_of(remaining)
+    if earlier is None or earlier.number is None:  # Another source's number is now undisputed.
+        earlier = remaining[-1]
     return earlier._replace(kind=VersionKind.RESTORED.value)
 
 
 def _archive_emptied(session: Session, measures: Sequence[Measure], actor: Actor, now: dt.datetime) -> None:
-    for part in chunks(measures):
-        query = select(Series.measure_id).where(Series.measure_id.in_([one.id for one in part]), is_in_use())
-        filled = set(session.scalars(query.distinct()))
-        for measure in part:
-            if measure.id not in filled:
+    """Archive the measures that no longer have a series in use."""
+    for chunk in chunks(measures):
+        query = select(Series.measure_id).where(Series.measure_id.in_([measure.id for measure in chunk]), is_in_use())
+        ids_in_use = set(session.scalars(query.distinct()))
+        for measure in chunk:
+            if measure.id not in ids_in_use:
                 set_archived(session, measure, archived=True, actor=actor, now=now)

@@ -34,6 +34,8 @@ _members = cache(provinces_around)
 
 
 class _Filled(NamedTuple):
+    """The columns needed to calculate expiry, for a series that has at least one number."""
+
     id: int
     measure_id: int
     area: str
@@ -43,7 +45,7 @@ class _Filled(NamedTuple):
 
 
 def is_expired(measure: Measure, today: dt.date) -> bool:
-    """Tell whether the next value of a maintained measure is overdue by more than the grace period."""
+    """Return whether the next value of a maintained measure is overdue by more than the grace period."""
     return not measure.reference_only and measure.expires_on is not None and measure.expires_on < today
 
 
@@ -59,57 +61,64 @@ def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> 
     """Recalculate the periods and dates of measures after their values or descriptions have changed."""
     session.flush()
     connection = session.connection()
-    filled: dict[int, list[_Filled]] = defaultdict(list)
-    series = select(*(getattr(Series, name) for name in _Filled._fields)).where(Series.latest_period.is_not(None))
+    series_by_measure: dict[int, list[_Filled]] = defaultdict(list)
+    series_query = select(*(getattr(Series, name) for name in _Filled._fields)).where(Series.latest_period.is_not(None))
     for ids in chunks([measure.id for measure in measures]):
-        for one in map(_Filled._make, connection.execute(series.where(Series.measure_id.in_(ids)))):
-            filled[one.measure_id].append(one)
-    leading = {measure.id: _leading(filled[measure.id], measure.catalogue) for measure in measures}
-    measure_of = {one.id: one.measure_id for some in leading.values() for one in some}
-    answers: dict[int, set[_Answer]] = defaultdict(set)
+        for series in map(_Filled._make, connection.execute(series_query.where(Series.measure_id.in_(ids)))):
+            series_by_measure[series.measure_id].append(series)
+    leading = {measure.id: _leading(series_by_measure[measure.id], measure.catalogue) for measure in measures}
+    measure_of = {series.id: series.measure_id for leading_series in leading.values() for series in leading_series}
+    period_states: dict[int, set[_Answer]] = defaultdict(set)
     values = select(Value.series_id, Value.period, Value.missing, Value.expected_on).where(is_current())
     numbers = select(Value.period).where(Value.series_id == Series.id, Value.number.is_not(None), is_current())
+    # Load each series only from the earliest period that `usual_gap` needs.
     since = numbers.order_by(Value.period.desc()).offset(_RECENT_GAPS).limit(1).correlate(Series).scalar_subquery()
     for ids in chunks(list(measure_of)):
         starts = select(Series.id, func.coalesce(since, "").label("period")).where(Series.id.in_(ids))
         start = starts.cte().prefix_with("MATERIALIZED")
         recent = values.join(start, (Value.series_id == start.c.id) & (Value.period >= start.c.period))
         for series_id, period, missing, day in connection.execute(recent).all():
-            answers[measure_of[series_id]].add((period, missing, day))
+            period_states[measure_of[series_id]].add((period, missing, day))
     for measure in measures:
         measure.updated_at = now
-        measure.latest_period = max((one.latest_period for one in leading[measure.id]), default=None)
+        measure.latest_period = max((series.latest_period for series in leading[measure.id]), default=None)
         measure.next_period = measure.expected_on = measure.expires_on = None
         if leading[measure.id]:
             measure.period_kind = leading[measure.id][0].period_kind
             if not measure.discontinued and measure.archived_at is None:
-                _schedule(measure, answers[measure.id])
+                _schedule(measure, period_states[measure.id])
     session.flush()
 
 
-def _schedule(measure: Measure, answers: set[_Answer]) -> None:
-    numbered = sorted({period for period, missing, _ in answers if missing is None})
-    skipped = {period for period, missing, _ in answers if missing == Missing.NOT_COLLECTED}
-    promised = [(period, day) for period, _, day in answers if day is not None]
+def _schedule(measure: Measure, period_states: set[_Answer]) -> None:
+    """Set a measure's next period, the day on which its value is expected and the expiry date."""
+    numbered = sorted({period for period, missing, _ in period_states if missing is None})
+    skipped = {period for period, missing, _ in period_states if missing == Missing.NOT_COLLECTED}
+    promised = [(period, day) for period, _, day in period_states if day is not None]
     kind = measure.period_kind
-    answered = max({numbered[-1], *skipped} - {period for period, _ in promised if period > numbered[-1]})
+    last_settled = max({numbered[-1], *skipped} - {period for period, _ in promised if period > numbered[-1]})
     delay = DEFAULT_DELAY_DAYS[kind] if measure.delay_days is None else measure.delay_days
     gap = measure.every or usual_gap(numbered, kind)
     # "Not collected" for a year between two surveys does not move the next survey.
-    steps = (ordinal(answered, kind) - ordinal(numbered[-1], kind)) // gap + 1
+    steps = (ordinal(last_settled, kind) - ordinal(numbered[-1], kind)) // gap + 1
     period = shifted(numbered[-1], kind, steps * gap)
     usual = (period, last_day(period, kind) + dt.timedelta(days=delay))
-    measure.next_period, expected_on = min((one for one in promised if one[0] > answered), default=usual)
+    measure.next_period, expected_on = min(
+        (promise for promise in promised if promise[0] > last_settled), default=usual
+    )
     measure.expected_on = expected_on
     measure.expires_on = expected_on + dt.timedelta(days=measure.grace_days)
 
 
-def _leading(series: list[_Filled], catalogue: str) -> list[_Filled]:
-    """Return the series that decide expiry: nearest the own area, in the kind of period that reaches furthest."""
-    nearest = [one for one in series if one.area == catalogue]
+def _leading(candidates: list[_Filled], catalogue: str) -> list[_Filled]:
+    """Return the series that decide when a measure expires.
+
+    These are the series closest to the catalogue's area, with the kind of period whose latest value ends last.
+    """
+    nearest = [series for series in candidates if series.area == catalogue]
     if not nearest:
         members = _members(catalogue)
-        nearest = [one for one in series if one.area in members or one.within in members] or series
-    ends = {(one.latest_period, one.period_kind) for one in nearest}
+        nearest = [series for series in candidates if series.area in members or series.within in members] or candidates
+    ends = {(series.latest_period, series.period_kind) for series in nearest}
     _, kind = max(ends, key=lambda end: (last_day(*end), -_KINDS.index(end[1])), default=("", ""))
-    return [one for one in nearest if one.period_kind == kind]
+    return [series for series in nearest if series.period_kind == kind]

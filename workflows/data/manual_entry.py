@@ -18,27 +18,31 @@ from workflows.organization.structure.districts import districts_of
 _MAX_OFFERED: Final = 300
 
 
-def offered_series(session: Session, measure: Measure, wanted: int = 0) -> list[Series]:
-    """Return the first series of a measure: the wanted one, those of the own area, and then others."""
-    is_wanted = Series.id == (wanted if 0 < wanted < 2**31 else 0)
-    first = (
-        is_wanted,
+def offered_series(session: Session, measure: Measure, selected_id: int = 0) -> list[Series]:
+    """Return the series to offer: the selected one, those of the catalogue's area, and then others."""
+    is_selected = Series.id == (selected_id if 0 < selected_id < 2**31 else 0)
+    priorities = (
+        is_selected,
         Series.area == measure.catalogue,
         Series.within == measure.catalogue,
         Series.period_kind == measure.period_kind,
         Series.is_total,
     )
-    query = select(Series).where(Series.measure_id == measure.id, is_wanted | is_in_use())
-    found = session.scalars(query.order_by(*(one.desc() for one in first), Series.id).limit(_MAX_OFFERED))
+    query = select(Series).where(Series.measure_id == measure.id, is_selected | is_in_use())
+    candidates = session.scalars(
+        query.order_by(*(priority.desc() for priority in priorities), Series.id).limit(_MAX_OFFERED)
+    )
     order = series_order(measure.catalogue, measure.period_kind)
-    return sorted(found, key=lambda one: (one.id != wanted, order(one)))
+    return sorted(candidates, key=lambda series: (series.id != selected_id, order(series)))
 
 
 def areas_without_series(session: Session, measure: Measure) -> list[str]:
-    """Return the areas in and above a catalogue's own for which a measure has no series yet."""
-    own = measure.catalogue
-    districts = [one.code.rpartition("-")[2] for one in districts_of(own)]
-    areas = dict.fromkeys([own, *provinces_around(own), *districts, cluster_of(own) or own, NATION])
+    """Return the areas within and above the catalogue's area for which a measure has no series yet."""
+    catalogue = measure.catalogue
+    districts = [district.code.rpartition("-")[2] for district in districts_of(catalogue)]
+    areas = dict.fromkeys(
+        [catalogue, *provinces_around(catalogue), *districts, cluster_of(catalogue) or catalogue, NATION]
+    )
     query = select(Series.area).where(Series.measure_id == measure.id, Series.area.in_(areas), is_in_use())
     used = set(session.scalars(query))
     return [area for area in areas if area not in used]

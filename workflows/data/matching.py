@@ -42,7 +42,7 @@ class Target:
 
     @property
     def identity(self) -> _Identity:
-        """What distinguishes the series from all others."""
+        """The key that distinguishes the series from all others."""
         return self.measure, self.area, self.place and text_key(self.place), self.within, self.dimension_key, self.kind
 
 
@@ -53,7 +53,7 @@ def dimension_key(dimensions: Mapping[str, str]) -> str:
 
 
 class Matching:
-    """The series of some observations. `targets` has one entry for each observation."""
+    """Matches observations to their series. `targets` has one entry for each observation."""
 
     def __init__(self, session: Session, catalogue: str, observations: Sequence[Observation]) -> None:
         self._session, self._catalogue = session, catalogue
@@ -63,23 +63,34 @@ class Matching:
         self._name_key = cache(name_key)
         self._given = {
             series.id: series
-            for ids in chunks(list({one.series_id for one in observations if one.series_id}))
+            for ids in chunks(list({observation.series_id for observation in observations if observation.series_id}))
             for series in session.scalars(select(Series).where(Series.id.in_(ids)))
         }
         self.new_measures: dict[str, tuple[Description, str]] = {}  # with the source that suggests its owner
         self.series: dict[_Identity, Target] = {}
         self.targets: list[Target] = []
-        known: dict[tuple[object, ...], Target] = {}
-        for one in observations:
-            kind = kind_of(one.period, fiscal=one.fiscal)
-            key = (one.series_id, one.measure_id, one.name, one.unit, one.area, one.place, one.within, kind)
-            if (target := known.get(full_key := (key, *one.dimensions.items()))) is None:
-                target = self._target(one, kind)
-                target = known[full_key] = self.series.setdefault(target.identity, target)
+        targets_by_key: dict[tuple[object, ...], Target] = {}
+        for observation in observations:
+            kind = kind_of(observation.period, fiscal=observation.fiscal)
+            key = (
+                observation.series_id,
+                observation.measure_id,
+                observation.name,
+                observation.unit,
+                observation.area,
+                observation.place,
+                observation.within,
+                kind,
+            )
+            if (target := targets_by_key.get(full_key := (key, *observation.dimensions.items()))) is None:
+                target = self._target(observation, kind)
+                target = targets_by_key[full_key] = self.series.setdefault(target.identity, target)
             self.targets.append(target)
         self.measures: dict[int | str, Measure] = {
             measure.id: measure
-            for ids in chunks(sorted({one.measure for one in self.series.values() if isinstance(one.measure, int)}))
+            for ids in chunks(
+                sorted({target.measure for target in self.series.values() if isinstance(target.measure, int)})
+            )
             for measure in session.scalars(select(Measure).where(Measure.id.in_(ids)).order_by(Measure.id))
         }
         self._find_series()
@@ -91,40 +102,55 @@ class Matching:
             replace(description, owner=owner(source or origin.source), reference_only=origin.channel == Channel.IMPORT)
             for description, source in self.new_measures.values()
         ]
-        made = insert_measures(
+        created = insert_measures(
             self._session, self._catalogue, described, actor=actor, now=now, invented=origin.invented
         )
-        self.measures.update(zip(self.new_measures, made, strict=True))
+        self.measures.update(zip(self.new_measures, created, strict=True))
         if rows := [self._row(target) for target in self.series.values() if not target.id]:
             self._session.connection().execute(insert(Series), rows)
             self._find_series()
 
-    def _target(self, one: Observation, kind: str) -> Target:
-        if one.series_id is not None:
-            series = self._given.get(one.series_id)
-            if series is None or series.measure_id not in self._own or one.measure_id not in {None, series.measure_id}:
-                raise MeasureNotFound(series_id=one.series_id)
-            require_fit(one.period, series.period_kind, fiscal=one.fiscal)
-            where = (series.area, series.place, series.within)
-            return Target(series.measure_id, *where, series.dimension_key, series.period_kind, one)
-        place = "" if one.area else tidy(storable(one.place))
+    def _target(self, observation: Observation, kind: str) -> Target:
+        """Validate an observation and return the series that it belongs to."""
+        if observation.series_id is not None:
+            series = self._given.get(observation.series_id)
+            if (
+                series is None
+                or series.measure_id not in self._own
+                or observation.measure_id not in {None, series.measure_id}
+            ):
+                raise MeasureNotFound(series_id=observation.series_id)
+            require_fit(observation.period, series.period_kind, fiscal=observation.fiscal)
+            location = (series.area, series.place, series.within)
+            return Target(series.measure_id, *location, series.dimension_key, series.period_kind, observation)
+        place = "" if observation.area else tidy(storable(observation.place))
         if len(place) > _MAX_PLACE:
             raise InvalidField(f"The name of a place can have at most {_MAX_PLACE} characters.", field="place")
-        within = parent_of(one.area) if one.area else one.within
-        return Target(self._measure(one, kind), one.area, place, within, dimension_key(one.dimensions), kind, one)
+        within = parent_of(observation.area) if observation.area else observation.within
+        return Target(
+            self._measure(observation, kind),
+            observation.area,
+            place,
+            within,
+            dimension_key(observation.dimensions),
+            kind,
+            observation,
+        )
 
-    def _measure(self, one: Observation, kind: str) -> int | str:
-        if one.measure_id is not None:
-            if one.measure_id not in self._own:
-                raise MeasureNotFound(measure_id=one.measure_id)
-            return one.measure_id
-        key = self._name_key(one.name, one.unit)
+    def _measure(self, observation: Observation, kind: str) -> int | str:
+        """Return the id of an observation's measure, or the name key of a measure to be created."""
+        if observation.measure_id is not None:
+            if observation.measure_id not in self._own:
+                raise MeasureNotFound(measure_id=observation.measure_id)
+            return observation.measure_id
+        key = self._name_key(observation.name, observation.unit)
         if key not in self._names and key not in self.new_measures:
-            description = Description(one.name, one.unit, period_kind=kind)
-            self.new_measures[key] = checked(description, self._catalogue), one.source
+            description = Description(observation.name, observation.unit, period_kind=kind)
+            self.new_measures[key] = checked(description, self._catalogue), observation.source
         return self._names.get(key, key)
 
     def _find_series(self) -> None:
+        """Set the id of every target whose series is already stored."""
         keys = {measure.id: key for key, measure in self.measures.items()}
         columns = (Series.area, Series.place, Series.within, Series.dimension_key, Series.period_kind)
         for ids in chunks(list(keys)):

@@ -51,7 +51,7 @@ class Description:
     aggregation: str = ""
 
 
-_FIELDS: Final = tuple(one.name for one in fields(Description))
+_FIELDS: Final = tuple(field.name for field in fields(Description))
 
 
 def description_of(measure: Measure) -> Description:
@@ -73,17 +73,21 @@ def find_measure(session: Session, catalogue: str, name: str, unit: str) -> Meas
 def possible_owners(session: Session, catalogue: str) -> list[Unit]:
     """Return the open public offices in the provinces of a catalogue, by name."""
     offices = units_below(session, provinces_around(catalogue))
-    return sorted((one for one in offices if one.kind in OWNER_ROLES), key=lambda one: one.name_order)
+    return sorted((office for office in offices if office.kind in OWNER_ROLES), key=lambda office: office.name_order)
 
 
 def owner_for_source(session: Session, catalogue: str, source: str) -> str:
     """Return the one office that a source names, and otherwise the catalogue's own code."""
-    offices, found = possible_owners(session, catalogue) if source else [], []
+    offices, matching_codes = possible_owners(session, catalogue) if source else [], []
     for code in {office.parent or "" for office in offices}:
-        home = provinces()[code].name_th
-        key = same_name(source, province=home)
-        found += [one.code for one in offices if one.parent == code and same_name(one.name_th, province=home) == key]
-    return found[0] if len(found) == 1 else catalogue
+        province_name = provinces()[code].name_th
+        key = same_name(source, province=province_name)
+        matching_codes += [
+            office.code
+            for office in offices
+            if office.parent == code and same_name(office.name_th, province=province_name) == key
+        ]
+    return matching_codes[0] if len(matching_codes) == 1 else catalogue
 
 
 def owner_position(session: Session, measure: Measure) -> str:
@@ -103,7 +107,7 @@ def add_measure(
     now: dt.datetime,
     invented: bool = False,
 ) -> Measure:
-    """Add a measure without values. Only the planning office may."""
+    """Add a measure without values. Only the planning office may do this."""
     access_of(session, actor, now).require_manage(catalogue)
     lock_catalogue(session, catalogue)
     description = checked(description, catalogue)
@@ -120,12 +124,19 @@ def insert_measures(
     shared = {"catalogue": catalogue, "invented": invented, "created_at": now, "updated_at": now}
     if not descriptions:
         return []
-    rows = [shared | {name: getattr(one, name) for name in _FIELDS} for one in descriptions]
-    made = {(one.name, one.unit): one for one in session.scalars(insert(Measure).returning(Measure), rows)}
-    measures = [made[one.name, one.unit] for one in descriptions]
-    names = [{"catalogue": catalogue, "key": name_key(one.name, one.unit), "measure_id": one.id} for one in measures]
+    rows = [shared | {name: getattr(description, name) for name in _FIELDS} for description in descriptions]
+    inserted = {
+        (measure.name, measure.unit): measure for measure in session.scalars(insert(Measure).returning(Measure), rows)
+    }
+    measures = [inserted[description.name, description.unit] for description in descriptions]
+    names = [
+        {"catalogue": catalogue, "key": name_key(measure.name, measure.unit), "measure_id": measure.id}
+        for measure in measures
+    ]
     session.execute(insert(MeasureName), names)
-    session.execute(insert(MeasureChange), [_change(one, "created", (None, one.name), actor, now) for one in measures])
+    session.execute(
+        insert(MeasureChange), [_change(measure, "created", (None, measure.name), actor, now) for measure in measures]
+    )
     return measures
 
 
@@ -138,10 +149,13 @@ def edit_measure(
     now: dt.datetime,
     revision: int | None = None,
 ) -> Measure:
-    """Change a description. `revision` is the one that the editor saw. A new unit label converts no values."""
+    """Change the description of a measure.
+
+    `revision` is the revision that the editor saw. Changing the unit does not convert the values.
+    """
     measure = lock_measure(session, measure_id, actor=actor, now=now)
     description = checked(description, measure.catalogue)
-    if measure.latest_period is not None:  # from then on, the values decide it
+    if measure.latest_period is not None:  # Once a measure has values, they decide its kind of period.
         description = replace(description, period_kind=measure.period_kind)
     if measure.reference_only and description.owner not in {measure.owner, measure.catalogue}:
         description = replace(description, reference_only=False)  # Naming an office is a decision to maintain it.
@@ -168,7 +182,7 @@ def edit_measure(
 
 
 def transfer_measures(session: Session, duplicate: str, office: str, *, actor: Actor, now: dt.datetime) -> None:
-    """Give the measures of a merged duplicate to the office that stays. The caller checks the permission."""
+    """Move the measures of a duplicate office to the remaining one. The caller checks the permission."""
     measures = session.scalars(select(Measure).filter_by(owner=duplicate).order_by(Measure.id).with_for_update()).all()
     for measure in measures:
         session.add(MeasureChange(**_change(measure, "owner", (duplicate, office), actor, now)))
@@ -242,6 +256,7 @@ def _require_owner(session: Session, catalogue: str, owner: str) -> None:
 def _change(
     measure: Measure, field: str, values: tuple[object, object], actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
+    """Return the columns of a `MeasureChange`. `values` holds the old and the new value."""
     before, after = ("" if value is None else str(value) for value in values)
     return {
         "measure_id": measure.id,

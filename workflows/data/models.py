@@ -69,13 +69,13 @@ class Measure(Base):
     delay_days: Mapped[int | None]  # from the end of a period to its publication; None uses the default
     grace_days: Mapped[int] = mapped_column(default=30)
     discontinued: Mapped[bool] = mapped_column(default=False)
-    reference_only: Mapped[bool] = mapped_column(default=False, server_default=false())  # Nobody owes new values.
+    reference_only: Mapped[bool] = mapped_column(default=False, server_default=false())  # No updates are due.
     aggregation: Mapped[Txt] = mapped_column(default="", server_default="")  # If empty, the name and unit decide.
     invented: Mapped[bool] = mapped_column(default=False)
     created_at: Mapped[Moment]
-    updated_at: Mapped[Moment]  # of the description or any value
+    updated_at: Mapped[Moment]  # the last change to the description or to any value
     archived_at: Mapped[Moment | None]
-    revision: Mapped[int] = mapped_column(default=1)  # of the description, to detect simultaneous edits
+    revision: Mapped[int] = mapped_column(default=1)  # counts edits of the description, to detect conflicts
     # `expiry.refresh` derives the rest.
     latest_period: Mapped[Txt | None]
     next_period: Mapped[Txt | None]
@@ -94,7 +94,7 @@ class MeasureName(Base):
 
 
 class MeasureChange(Base):
-    """One change to a field of a measure. Append-only by trigger."""
+    """One change to a field of a measure. A database trigger makes the table append-only."""
 
     __tablename__ = "data_measure_change"
 
@@ -105,7 +105,7 @@ class MeasureChange(Base):
     after: Mapped[Txt]
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    recorded_at: Mapped[Moment] = mapped_column(index=True)  # the auditor's search
+    recorded_at: Mapped[Moment] = mapped_column(index=True)  # indexed for the audit search
 
 
 class Series(Base):
@@ -135,7 +135,10 @@ class Series(Base):
 
 
 class Batch(Base):
-    """Values that one person recorded at once from one source, or a choice or undo. Append-only by trigger."""
+    """The values that one person recorded together from one source, or else a choice or an undo.
+
+    A database trigger makes the table append-only.
+    """
 
     __tablename__ = "data_batch"
     __table_args__ = (Index("ix_data_batch_catalogue", "catalogue", "id"),)
@@ -152,13 +155,14 @@ class Batch(Base):
     undoes_id: Mapped[Ref | None] = mapped_column(ForeignKey("data_batch.id"), unique=True)
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    recorded_at: Mapped[Moment] = mapped_column(index=True)  # the auditor's search
+    recorded_at: Mapped[Moment] = mapped_column(index=True)  # indexed for the audit search
 
 
 class Value(Base):
-    """One version of a number, or of the reason why there is none. Append-only by trigger.
+    """One version of a number, or of the reason why there is none.
 
-    It has no foreign keys, which PostgreSQL would check row by row. Triggers keep series and batches from deletion.
+    A database trigger makes the table append-only. The table has no foreign keys, because PostgreSQL would check them
+    row by row. Triggers prevent the deletion of series and batches instead.
     """
 
     __tablename__ = "data_value"

@@ -1,4 +1,4 @@
-"""What goes into `recording.preview` and `recording.record`, and what they report."""
+"""The input and result types of `recording.preview` and `recording.record`."""
 
 from __future__ import annotations
 
@@ -63,8 +63,8 @@ class Outcome(StrEnum):
     REVISED = "revised"
     DISAGREES = "disagrees"  # stored beside the current number until the owner chooses
     UNCHANGED = "unchanged"
-    KEPT = "kept"  # it has no number, so the stored number stays
-    DUPLICATE = "duplicate"  # an earlier observation from this source has another number for the period, and counts
+    KEPT = "kept"  # the observation has no number, so the stored number stays
+    DUPLICATE = "duplicate"  # ignored, because this source already gave another number for the period
 
 
 class Change(NamedTuple):
@@ -92,7 +92,7 @@ class Changes:
     @property
     def counts(self) -> Counter[Outcome]:
         """The number of observations with each outcome."""
-        return Counter(item.outcome for item in self.items)
+        return Counter(change.outcome for change in self.items)
 
     @property
     def written(self) -> int:
@@ -103,4 +103,4 @@ class Changes:
     @property
     def jumps(self) -> list[Change]:
         """The changes that a person must confirm."""
-        return [item for item in self.items if item.jump_from is not None]
+        return [change for change in self.items if change.jump_from is not None]

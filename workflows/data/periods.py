@@ -31,17 +31,17 @@ _PERIOD: Final = re.compile(r"(?:1[89]|2[01])\d\d(?:-(Q[1-4])|-(0[1-9]|1[0-2])(-
 
 
 def is_fiscal(kind: str) -> bool:
-    """Tell whether a kind of period follows the fiscal year."""
+    """Return whether a kind of period follows the fiscal year."""
     return kind in {PeriodKind.FISCAL_YEAR, PeriodKind.FISCAL_QUARTER}
 
 
 @lru_cache(maxsize=4096)
 def kind_of(period: str, *, fiscal: bool = False) -> PeriodKind:
     """Return the kind of a period, or raise `InvalidPeriod`. Months and days are never fiscal."""
-    found = _PERIOD.fullmatch(period)
-    if found is None:
+    match = _PERIOD.fullmatch(period)
+    if match is None:
         raise InvalidPeriod(field="period", period=period)
-    quarter, month, day = found.groups()
+    quarter, month, day = match.groups()
     if day:
         try:
             dt.date.fromisoformat(period)
@@ -90,9 +90,9 @@ def containing(day: dt.date, kind: str) -> str:
 
 def require_fit(period: str, kind: str, *, fiscal: bool = False) -> None:
     """Raise `PeriodMismatch` unless a period is of this kind. `fiscal` says that it was stated as a fiscal one."""
-    given = kind_of(period, fiscal=fiscal or is_fiscal(kind))
-    if given != kind:
-        nearest = containing(last_day(period, given), kind)
+    actual_kind = kind_of(period, fiscal=fiscal or is_fiscal(kind))
+    if actual_kind != kind:
+        nearest = containing(last_day(period, actual_kind), kind)
         message = f"The period {period} does not fit a series by {kind.replace('_', ' ')}. The nearest is {nearest}."
         raise PeriodMismatch(message, field="period", period=period, kind=str(kind), nearest=nearest)
 

@@ -23,9 +23,11 @@ class DataAccess(Access):
     @property
     def catalogues(self) -> list[str]:
         """The person's own provinces and clusters, followed by the clusters of those provinces."""
-        units = {split_group(group)[1] for group in self.groups} | {province_of(one) or "" for one in self.offices}
-        own = sorted(filter(is_catalogue, units))
-        return list(dict.fromkeys([*own, *filter(None, map(cluster_of, own))]))
+        units = {split_group(group)[1] for group in self.groups} | {
+            province_of(office) or "" for office in self.offices
+        }
+        home_catalogues = sorted(filter(is_catalogue, units))
+        return list(dict.fromkeys([*home_catalogues, *filter(None, map(cluster_of, home_catalogues))]))
 
     @property
     def reads_all(self) -> bool:
@@ -33,15 +35,15 @@ class DataAccess(Access):
         return self.system or administers(self.groups) or is_auditor(self.groups)
 
     def may_read(self, catalogue: str) -> bool:
-        """Tell whether the person sees the unreleased data of a catalogue."""
+        """Return whether the person may see the unreleased data of a catalogue."""
         return is_catalogue(catalogue) and (self.reads_all or catalogue in self.catalogues)
 
     def may_manage(self, catalogue: str) -> bool:
-        """Tell whether the person adds measures, assigns owners and changes any measure of a catalogue."""
+        """Return whether the person may add measures, assign owners and change any measure of a catalogue."""
         return is_catalogue(catalogue) and self.plans_for(catalogue)
 
     def may_edit(self, measure: Measure) -> bool:
-        """Tell whether the person changes the values and description of a measure."""
+        """Return whether the person may change the values and description of a measure."""
         return self.may_manage(measure.catalogue) or measure.owner in self.offices
 
     def require_manage(self, catalogue: str) -> None:
@@ -58,7 +60,7 @@ class DataAccess(Access):
 
 
 def is_catalogue(unit: str) -> bool:
-    """Tell whether a unit has a catalogue, which provinces and clusters do."""
+    """Return whether a unit has a catalogue, which provinces and clusters do."""
     return unit in provinces() or unit in clusters()
 
 
@@ -68,7 +70,7 @@ def access_of(session: Session, actor: Actor, now: dt.datetime) -> DataAccess:
 
 
 def readable_measure(session: Session, measure_id: int, access: DataAccess) -> Measure:
-    """Return a measure. Raise `MeasureNotFound` alike for an unknown one and for one of another province."""
+    """Return a measure, or raise `MeasureNotFound` if it does not exist or the person may not read it."""
     measure = session.get(Measure, measure_id) if 0 < measure_id < 2**63 else None
     if measure is None or not access.may_read(measure.catalogue):
         raise MeasureNotFound(measure_id=measure_id)

@@ -1,4 +1,4 @@
-"""The one way in which values enter a catalogue: imports, requests, subscriptions and manual entry all use it."""
+"""Records values in a catalogue. Imports, requests, subscriptions and manual entry all use this module."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def record(
     requested: Collection[int] = (),
     progress: Callable[[int, int], object] | None = None,
 ) -> Changes:
-    """Append a version for each observation that says something new.
+    """Append a version for each observation that adds, revises or contradicts a value.
 
     `requested` lists the measures for which a task lets the actor answer without owning them. `progress` receives the
     number of versions written and their total.
@@ -96,6 +96,7 @@ def _compare(
     access: DataAccess,
     requested: Collection[int],
 ) -> tuple[Matching, Comparison]:
+    """Check the permissions, match the observations to series and compare them with the stored values."""
     if not requested and not access.may_read(catalogue):
         access.require_manage(catalogue)
     if origin.url and not origin.url.lower().startswith(("http://", "https://")):
@@ -108,10 +109,10 @@ def _compare(
             access.require_edit(measure)
     stored = [target.id for target in matching.series.values() if target.id]
     comparison = Comparison(History(session, stored), origin)
-    for one, target in zip(observations, matching.targets, strict=True):
-        comparison.add(one, target)
+    for observation, target in zip(observations, matching.targets, strict=True):
+        comparison.add(observation, target)
     changes = comparison.changes
-    changes.new_measures = [(one.name, one.unit) for one, _ in matching.new_measures.values()]
+    changes.new_measures = [(description.name, description.unit) for description, _ in matching.new_measures.values()]
     changes.series_ids = stored
     changes.new_series = len(matching.series) - len(stored)
     changes.measure_ids = [measure.id for measure in matching.measures.values()]
@@ -121,8 +122,11 @@ def _compare(
 def _rows(
     matching: Matching, comparison: Comparison, batch_ids: dict[int, int], origin: Origin, today: dt.date
 ) -> list[Version]:
+    """Return the pending versions with their real series and batch ids, marked as late where they are."""
     all_late = origin.due_on is not None and origin.due_on < today
-    overdue = {one: _overdue_period(matching.measures[one.measure], one, today) for one in matching.series.values()}
+    overdue = {
+        target: _overdue_period(matching.measures[target.measure], target, today) for target in matching.series.values()
+    }
     return [
         Version(target.id, *row[1:8], all_late or row.period == overdue[target], batch_ids[row.batch_id])
         for target, row in comparison.pending
@@ -130,7 +134,7 @@ def _rows(
 
 
 def _overdue_period(measure: Measure, target: Target, today: dt.date) -> str | None:
-    """Return the period that is late. Nothing is late that was due before the catalogue had the measure."""
+    """Return the overdue period, if any. A period that expired before the measure existed is not late."""
     if measure.reference_only or measure.expires_on is None or target.kind != measure.period_kind:
         return None
     return measure.next_period if day_of(measure.created_at) <= measure.expires_on < today else None

@@ -1,4 +1,4 @@
-"""Decides how the months, quarters or days of a measure make a year."""
+"""Decides how the monthly, quarterly or daily values of a measure combine into a yearly value."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ _FLOW: Final = re.compile(
 
 
 def aggregation_of(measure: Measure) -> str:
-    """Return what the owner chose, or else what the name and unit imply. It is empty if neither tells."""
+    """Return the aggregation that the owner chose, or else the one that the name and unit imply.
+
+    The result is an empty string if the aggregation cannot be determined.
+    """
     text = f"{measure.name} {measure.unit}".lower().replace("_", " ")
     patterns = {Aggregation.MEAN: _RATE, Aggregation.LAST: _STOCK, Aggregation.SUM: _FLOW}
     return measure.aggregation or next((code for code, pattern in patterns.items() if pattern.search(text)), "")

@@ -43,7 +43,7 @@ class InputSeries(NamedTuple):
         return years
 
     def spans_break(self, first: Input, last: Input) -> bool:
-        """Tell whether the method or the boundary changed between two numbers."""
+        """Return whether the method or the boundary changed between two numbers."""
         return not comparable(self.measure, self.series, first.period, last.period)
 
 
@@ -54,6 +54,7 @@ class YearFigure:
     year: str
     number: Decimal
     periods: int  # how many of the year's periods have a number
+    # how many periods the year has
     expected: int
     is_complete: bool
     inputs: Sequence[Input]
@@ -70,7 +71,7 @@ class YearFigure:
 
     @property
     def version(self) -> int:
-        """Starts at 1 and grows with each revision of an input."""
+        """The figure's version, which starts at 1 and increases with each revision of an input."""
         return 1 + sum(value.version - 1 for value in self.inputs)
 
 
@@ -88,6 +89,7 @@ def calculate(formula: Formula, values: InputSeries, population: InputSeries | N
 
 
 def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
+    """Yield a figure for each year. A sum or mean is skipped if the series has a break in that year."""
     kind = values.series.period_kind
     for year, inputs in values.by_year(formula.year_kind).items():
         first = containing(first_day(year, formula.year_kind), kind)
@@ -102,14 +104,16 @@ def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
 
 
 def _growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[YearFigure]:
+    """Yield the percentage growth between consecutive years that are complete and comparable."""
     for before, after in pairwise(figure for figure in figures if figure.is_complete):
-        follows = int(after.year) == int(before.year) + 1
-        if follows and before.number > 0 and not values.spans_break(before.inputs[0], after.inputs[-1]):
+        is_consecutive = int(after.year) == int(before.year) + 1
+        if is_consecutive and before.number > 0 and not values.spans_break(before.inputs[0], after.inputs[-1]):
             percent = (after.number - before.number) * 100 / before.number
             yield replace(after, number=percent, inputs=[*before.inputs, *after.inputs])
 
 
 def _per_head(figures: Iterator[YearFigure], formula: Formula, population: InputSeries | None) -> Iterator[YearFigure]:
+    """Yield each figure per head or per 100,000 people, using the year's last population count."""
     counts = population.by_year(formula.year_kind) if population else {}
     scale = 100_000 if formula.result == Result.PER_100_000 else 1
     for figure in figures:

@@ -11,7 +11,7 @@ from workflows.data.states import Aggregation
 
 
 class Result(StrEnum):
-    """What is calculated from a year's value."""
+    """The kind of figure that a formula calculates from a year's value."""
 
     VALUE = "value"
     GROWTH = "growth"
@@ -51,12 +51,12 @@ class Formula(NamedTuple):
 
     @property
     def code(self) -> str:
-        """Identifies the formula among those of its series. Sealed editions store it, so its format is fixed."""
+        """The identifier of the formula within its series. Sealed editions store it, so its format is fixed."""
         return f"{self.year_kind}.{self.aggregation}.{self.result}.{self.population_id}"
 
     @property
     def thai_name(self) -> str:
-        """The steps of the calculation."""
+        """The steps of the calculation, in Thai."""
         return " ".join(_THAI[step] for step in (self.aggregation, self.result) if step in _THAI)
 
     def name_from(self, name: str) -> str:

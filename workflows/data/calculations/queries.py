@@ -23,7 +23,8 @@ from workflows.data.states import Aggregation, Status
 _POPULATION: Final = re.compile(
     r"(?:(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?"
     r"|(?:total[ _])?pop(?:ulation)?)"
-    r"(?: \((?:.*ทะเบียน(?:ราษฎร์?)?|ประชากร(?:(?: |และ).*)?)\))?",  # the subject of its table
+    # the subject of the source table, in parentheses
+    r"(?: \((?:.*ทะเบียน(?:ราษฎร์?)?|ประชากร(?:(?: |และ).*)?)\))?",
     re.IGNORECASE,
 )
 _PEOPLE: Final = ("", "คน", "ราย", "people", "persons")
@@ -32,19 +33,22 @@ _PEOPLE: Final = ("", "คน", "ราย", "people", "persons")
 def figures_of(
     session: Session, formulas: Collection[Formula], *, released: bool = False
 ) -> dict[Formula, list[YearFigure]]:
-    """Calculate from the current numbers, or only from the public ones. A formula that no longer suits gives none."""
+    """Calculate the figures of each formula from the current numbers, or from the `released` ones.
+
+    A formula that no longer suits its series has no figures.
+    """
     series_ids = {key for formula in formulas for key in (formula.series_id, formula.population_id) if key}
-    loaded = load_inputs(session, series_ids, released=released) if series_ids else {}
+    inputs_by_series = load_inputs(session, series_ids, released=released) if series_ids else {}
     figures: dict[Formula, list[YearFigure]] = {formula: [] for formula in formulas}
     for formula in formulas:
-        values = loaded.get(formula.series_id)
+        values = inputs_by_series.get(formula.series_id)
         if values and formula.aggregation in _aggregations(values.measure, values.series):
-            figures[formula] = calculate(formula, values, loaded.get(formula.population_id))
+            figures[formula] = calculate(formula, values, inputs_by_series.get(formula.population_id))
     return figures
 
 
 def load_inputs(session: Session, series_ids: Collection[int], *, released: bool = False) -> dict[int, InputSeries]:
-    """Return the numbers of some series by their ids."""
+    """Return the numbers of the given series, by series id."""
     rows = session.execute(select(Measure, Series).join_from(Series, Measure).where(Series.id.in_(series_ids))).all()
     inputs = _released(session, [series for _, series in rows]) if released else _current(session, series_ids)
     return {series.id: InputSeries(measure, series, inputs[series.id]) for measure, series in rows}
@@ -79,21 +83,22 @@ def formulas_for(measure: Measure, series: Series, population_id: int) -> list[F
     """Return the formulas that suit a series, fiscal years first. A rate is not divided by the population again."""
     is_yearly = series.period_kind in YEARLY
     aggregations = _aggregations(measure, series)
-    usual = aggregation_of(measure)
+    default_aggregation = aggregation_of(measure)
     formulas = []
     for year_kind in [series.period_kind] if is_yearly else YEARLY:
         yearly = [Formula(series.id, year_kind, aggregation) for aggregation in aggregations]
         if not is_yearly:
             formulas += yearly
-        if is_yearly or usual:
+        if is_yearly or default_aggregation:
             formulas.append(yearly[0]._replace(result=Result.GROWTH))
-            if population_id not in {0, series.id} and usual != Aggregation.MEAN:
+            if population_id not in {0, series.id} and default_aggregation != Aggregation.MEAN:
                 rates = (Result.PER_HEAD, Result.PER_100_000)
                 formulas += [yearly[0]._replace(result=rate, population_id=population_id) for rate in rates]
     return formulas
 
 
 def _aggregations(measure: Measure, series: Series) -> list[str]:
+    """Return the aggregations that suit a series, with the default first. A yearly series needs none."""
     if series.period_kind in YEARLY:
         return [""]
     return list(dict.fromkeys([aggregation_of(measure) or Aggregation.MEAN, Aggregation.MEAN]))
@@ -113,11 +118,11 @@ def _current(session: Session, series_ids: Collection[int]) -> dict[int, list[In
     return inputs
 
 
-def _released(session: Session, wanted: Collection[Series]) -> dict[int, list[Input]]:
-    releases = public_releases(session, {series.measure_id for series in wanted})
+def _released(session: Session, series_list: Collection[Series]) -> dict[int, list[Input]]:
+    releases = public_releases(session, {series.measure_id for series in series_list})
     sources = {release.id: release.description.sources for release in releases}
     query = select(ReleasedValue).where(
-        ReleasedValue.release_id.in_(sources), ReleasedValue.series_id.in_([series.id for series in wanted])
+        ReleasedValue.release_id.in_(sources), ReleasedValue.series_id.in_([series.id for series in series_list])
     )
     inputs = defaultdict(list)
     for value in session.scalars(query.order_by(ReleasedValue.period)):

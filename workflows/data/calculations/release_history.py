@@ -1,4 +1,7 @@
-"""Calculates from earlier releases too, because a sealed plan keeps a figure whose inputs are revised later."""
+"""Calculates figures from past releases as well as current ones.
+
+This is needed because a sealed plan keeps a figure even if its inputs are revised later.
+"""
 
 from __future__ import annotations
 

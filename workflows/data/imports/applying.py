@@ -42,27 +42,27 @@ class Comparison:
         """The number of values with each `Outcome`, of tenfold jumps and of rejected cells."""
         counts = self.changes.counts
         others = {"jumps": len(self.changes.jumps), "rejected": len(self.table.rejected)}
-        return {one.value: counts[one] for one in Outcome} | others
+        return {outcome.value: counts[outcome] for outcome in Outcome} | others
 
     @property
     def has_changes(self) -> bool:
         """Whether importing writes anything."""
-        return any(self.counts[one] for one in WRITTEN)
+        return any(self.counts[outcome] for outcome in WRITTEN)
 
     @cached_property
     def to_review(self) -> list[Change]:
         """The values that replace, contradict or jump from a stored one."""
-        return [one for one in self.changes.items if one.outcome in _CHANGING or one.jump_from is not None]
+        return [change for change in self.changes.items if change.outcome in _CHANGING or change.jump_from is not None]
 
     @property
     def fingerprint(self) -> str:
         """A hash of `to_review`, or an empty string if the file only adds values."""
-        parts = [(*one.observation[:6], *one[1:]) for one in self.to_review]
+        parts = [(*change.observation[:6], *change[1:]) for change in self.to_review]
         return hashlib.sha256(repr(parts).encode()).hexdigest() if parts else ""
 
 
 def may_import(access: DataAccess, catalogue: str) -> bool:
-    """Tell whether a person may upload files. `recording` limits an office to the measures that it owns."""
+    """Return whether a person may upload files. `recording` limits an office to the measures it owns."""
     return access.may_manage(catalogue) or catalogue in map(province_of, access.offices)
 
 
@@ -90,22 +90,28 @@ def apply_import(
     table = DataTable.load(stored.content)
     origin = replace(_origin(table.options, stored.name), reference=str(stored.id or ""))
     changes = recording.record(
-        uow.session, stored.scope, list(table.observations()), origin,
-        actor=uow.actor, now=uow.now, confirmed=confirmed, progress=progress,
-    )  # fmt: skip
-    done = Comparison(table, changes)
-    if seen is not None and seen != done.fingerprint:
+        uow.session,
+        stored.scope,
+        list(table.observations()),
+        origin,
+        actor=uow.actor,
+        now=uow.now,
+        confirmed=confirmed,
+        progress=progress,
+    )
+    comparison = Comparison(table, changes)
+    if seen is not None and seen != comparison.fingerprint:
         raise PreviewOutdated(target=True)  # This rolls the values back, which saves comparing them twice.
-    written = Counter(one.observation.name for one in changes.items if one.outcome in WRITTEN)
+    written = Counter(change.observation.name for change in changes.items if change.outcome in WRITTEN)
     stored.undo = dump(DataRecord(changes.batch_ids, list(written.items())))
     mark_applied(
         stored,
-        outcome={"counts": done.counts, "measures": changes.measure_ids},
+        outcome={"counts": comparison.counts, "measures": changes.measure_ids},
         rejected=replace(table, series=(), examples=()).dump(),
         now=uow.now,
-        item_keys=(one.observation.name for one in changes.items if one.outcome is Outcome.UNCHANGED),
+        item_keys=(change.observation.name for change in changes.items if change.outcome is Outcome.UNCHANGED),
     )
-    return done
+    return comparison
 
 
 def _origin(options: DataOptions, file_name: str) -> Origin:

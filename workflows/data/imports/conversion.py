@@ -28,39 +28,47 @@ from workflows.imports.readers.values.amounts import says_nothing
 
 REPEAT: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""
-_FEWEST_REGIONS: Final = 3  # that show how a table divides the country
+_FEWEST_REGIONS: Final = 3  # Fewer regions do not show how a table divides the country.
 
 
-def convert(listed: IndicatorList, notes: SourceNotes, options: DataOptions) -> DataTable:
-    """Return the table of named series."""
-    zeros = {figure.at for line in listed.lines if line.area in ESTABLISHED for figure in _early_zeros(line)}
-    findings = [one for one in listed.findings if not _is_resolved(one, zeros)]
+def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions) -> DataTable:
+    """Convert the named series that were read from a file into a `DataTable`."""
+    zeros = {figure.at for line in indicators.lines if line.area in ESTABLISHED for figure in _early_zeros(line)}
+    findings = [finding for finding in indicators.findings if not _is_resolved(finding, zeros)]
     series: list[TableSeries] = []
-    for line in _separate_repeats(_separate_regions(listed.lines, findings), findings):
+    for line in _separate_repeats(_separate_regions(indicators.lines, findings), findings):
         by_source: defaultdict[str, list[Cell]] = defaultdict(list)
-        at, source = None, ""
+        position, source = None, ""
         for figure in line.figures.values():
-            if figure.at is not at:
-                at = figure.at
+            if figure.at is not position:
+                position = figure.at
                 stated = "" if says_nothing(figure.source) else figure.source
-                source = options.source or stated or notes.of(at) or options.default_source
+                source = options.source or stated or notes.of(position) or options.default_source
             if cell := _cell(figure, findings):
                 by_source[source].append(cell)
         area, _level, place, within, _guessed = line.location
         series += (
             TableSeries(
-                line.name or "", line.unit or options.unit, line.measure or "", area or "",
-                "" if area else place or "รวม", within or "", dict(line.dimensions), line.is_fiscal, line.is_total,
-                source, cells,
+                line.name or "",
+                line.unit or options.unit,
+                line.measure or "",
+                area or "",
+                "" if area else place or "รวม",
+                within or "",
+                dict(line.dimensions),
+                line.is_fiscal,
+                line.is_total,
+                source,
+                cells,
             )
             for source, cells in by_source.items()
-        )  # fmt: skip
+        )
     return DataTable(series, findings, options)
 
 
 def with_repeat_question(interpretation: Interpretation, table: DataTable, choices: Choices) -> Interpretation:
     """Ask before importing a table in which most series are repeats, because a label was probably not read."""
-    repeats = [one.at for one in table.findings if one.code is Code.REPEATED_LABEL and one.at]
+    repeats = [finding.at for finding in table.findings if finding.code is Code.REPEATED_LABEL and finding.at]
     if 2 * len(repeats) <= len(table.series) or Aspect.MISMATCH in choices:
         return interpretation
     source = CellRef(repeats[0].sheet, repeats[0].row, 0)
@@ -71,21 +79,22 @@ def with_repeat_question(interpretation: Interpretation, table: DataTable, choic
 
 def with_province_notice(table: DataTable, catalogue: str) -> DataTable:
     """Warn if a table covers one province only, and that province is outside the catalogue's area."""
-    digits = {(one.area or one.within).removeprefix("TH-")[:2] for one in table.series}
-    found = [f"TH-{one}" for one in digits if one.isdecimal()]
-    if len(found) != 1 or found[0] in (catalogue, *members_of(catalogue)):
+    prefixes = {(series.area or series.within).removeprefix("TH-")[:2] for series in table.series}
+    province_codes = [f"TH-{prefix}" for prefix in prefixes if prefix.isdecimal()]
+    if len(province_codes) != 1 or province_codes[0] in (catalogue, *members_of(catalogue)):
         return table
-    notice = Finding(code=Code.OTHER_CATALOGUE, kind="area", text=found[0])
+    notice = Finding(code=Code.OTHER_CATALOGUE, kind="area", text=province_codes[0])
     return replace(table, findings=[notice, *table.findings])
 
 
 def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:
     """Yield the zeros from before an area existed, which the catalogue stores as no data."""
     year = ESTABLISHED[line.area or ""].year
-    return (one for one in line.figures.values() if one.value == 0 and one.period.year <= year)
+    return (figure for figure in line.figures.values() if figure.value == 0 and figure.period.year <= year)
 
 
 def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
+    """Return whether the conversion handles a finding of the reader, so the user need not see it."""
     if finding.code is Code.CHOICE_UNUSED:
         return finding.text == "mismatch=accept"  # the answer to `with_repeat_question`
     if finding.code is Code.SUSPECT_ZERO:
@@ -94,6 +103,7 @@ def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
 
 
 def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
+    """Return the cell for a figure, or None if it is unusable. An invalid period is added to `findings`."""
     period = _period_text(figure.period)
     if not period:
         if figure.period.year:  # The reader asks for a missing year.
@@ -108,6 +118,7 @@ def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
 
 @lru_cache(maxsize=4_096)
 def _period_text(period: Period) -> str:
+    """Return the text of a period, or an empty string if the catalogue does not accept it."""
     try:
         kind_of(period.text)
     except InvalidPeriod:
@@ -126,36 +137,42 @@ def _separate_regions(lines: Sequence[IndicatorLine], findings: list[Finding]) -
     }
     if len(regions) < _FEWEST_REGIONS or "SOUTHERN_BORDER" in regions:
         return lines
-    others = {"SOUTH": "ภาคใต้"}
+    differing_regions = {"SOUTH": "ภาคใต้"}
     if "EAST" not in regions or any(re.search("ตะวันตก|west|ปริมณฑล", name.lower()) for name in regions):
-        others["CENTRAL"] = "ภาคกลาง"
-    findings += (Finding(code=Code.OTHER_REGION, at=regions[one], text=others[one]) for one in others if one in regions)
+        differing_regions["CENTRAL"] = "ภาคกลาง"
+    findings += (
+        Finding(code=Code.OTHER_REGION, at=regions[region], text=differing_regions[region])
+        for region in differing_regions
+        if region in regions
+    )
     return [
-        replace(line, location=Location(None, Level.REGION, others[line.area], NATION)) if line.area in others else line
+        replace(line, location=Location(None, Level.REGION, differing_regions[line.area], NATION))
+        if line.area in differing_regions
+        else line
         for line in lines
     ]
 
 
 def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -> Iterator[IndicatorLine]:
     """Keep a second number with the same labels and source in its own series, because either may be mislabelled."""
-    known: dict[object, dict[Period, Figure]] = {}
+    figures_by_key: dict[object, dict[Period, Figure]] = {}
     repeats: defaultdict[object, int] = defaultdict(lambda: 1)
     for line in lines:
-        where = (line.area, line.place, line.location.within)
-        key = (line.name, line.unit, *where, line.frequency, line.is_fiscal, *line.dimensions.items())
-        if key not in known:
-            known[key] = dict(line.figures)
+        location = (line.area, line.place, line.location.within)
+        key = (line.name, line.unit, *location, line.frequency, line.is_fiscal, *line.dimensions.items())
+        if key not in figures_by_key:
+            figures_by_key[key] = dict(line.figures)
             yield line
             continue
-        earlier, others = known[key], {}
+        earlier, accepted = figures_by_key[key], {}
         conflicts: dict[Period, Figure] = {}
         for period, figure in line.figures.items():
             first = earlier.get(period)
             if first is None or first.value is None:
-                earlier[period] = others[period] = figure
+                earlier[period] = accepted[period] = figure
             elif figure.value not in (None, first.value):
-                (conflicts if figure.source == first.source else others)[period] = figure
-        yield replace(line, figures=others)
+                (conflicts if figure.source == first.source else accepted)[period] = figure
+        yield replace(line, figures=accepted)
         if conflicts:
             repeats[key] += 1
             mark, figure = f"({REPEAT} {repeats[key]})", next(iter(conflicts.values()))

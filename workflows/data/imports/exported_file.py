@@ -42,8 +42,8 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
     for sheet in prepared.sheets:
         headings: list[str] = []
         for row in sheet.rows:
-            if found := _headings(row):
-                headings = found
+            if row_headings := _headings(row):
+                headings = row_headings
             elif headings:
                 texts = (unescape(shown(value).strip()) for value in row.values)
                 cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "") | dict(
@@ -64,8 +64,9 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
 
 
 def _headings(row: Row) -> list[str]:
+    """Return the headings in a row, or an empty list if it is not the header of an export."""
     headings = [shown(value).strip().lower() for value in row.values]
-    return headings if _HEADINGS.issubset(headings) and any(one in headings for one in _OWN_HEADINGS) else []
+    return headings if _HEADINGS.issubset(headings) and any(heading in headings for heading in _OWN_HEADINGS) else []
 
 
 def _is_true(cells: Mapping[str, str], field: str) -> bool:
@@ -81,12 +82,21 @@ def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
         raise _UnreadableError("measure")
     if not area and (cells["area"] or not place):
         raise _UnreadableError("area")
-    source = "" if cells.get("source") == cells.get("file") else cells.get("source")  # A file's name is no publisher.
+    # A file name is not a publisher.
+    source = "" if cells.get("source") == cells.get("file") else cells.get("source")
     return TableSeries(
-        name, cells["unit"] or options.unit, cells["measure"], area or "", place, cells.get("within", ""),
-        dimensions, _is_true(cells, "fiscal"), _is_true(cells, "is_total"),
-        options.source or source or options.default_source, [_cell(cells)],
-    )  # fmt: skip
+        name,
+        cells["unit"] or options.unit,
+        cells["measure"],
+        area or "",
+        place,
+        cells.get("within", ""),
+        dimensions,
+        _is_true(cells, "fiscal"),
+        _is_true(cells, "is_total"),
+        options.source or source or options.default_source,
+        [_cell(cells)],
+    )
 
 
 def _dimensions(text: str) -> dict[str, str]:
@@ -98,7 +108,8 @@ def _dimensions(text: str) -> dict[str, str]:
 
 def _cell(cells: Mapping[str, str]) -> Cell:
     stated = split_period(cells["period"])[0]
-    period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text  # Excel makes dates of months.
+    # Excel turns months into dates.
+    period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text
     try:
         kind_of(period)
     except InvalidPeriod:

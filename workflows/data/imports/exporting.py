@@ -42,14 +42,14 @@ class ExportedRow(NamedTuple):
 
     def cells(self) -> list[str | int | Decimal | None]:
         """Return the row for a CSV file."""
-        return [json.dumps(one, ensure_ascii=False) if isinstance(one, dict | bool) else one for one in self]
+        return [json.dumps(cell, ensure_ascii=False) if isinstance(cell, dict | bool) else cell for cell in self]
 
 
 def exported_rows(
     session: Session, *, area: str = "", catalogue: str = "", with_parts: bool = False, measure_id: int | None = None
 ) -> Iterator[ExportedRow]:
     """Yield the current values for an operator. `with_parts` includes the areas within a province or district."""
-    home = _home(area)
+    home_catalogue = _home(area)
     query = (
         select(
             *(Measure.name, Measure.unit, Measure.invented, Measure.catalogue, Batch.source, Batch.file_name),
@@ -62,7 +62,11 @@ def exported_rows(
         .join(Batch, Batch.id == Value.batch_id)
         .where(is_current(), Measure.id == measure_id if measure_id else Measure.archived_at.is_(None))
         .order_by(
-            *([Measure.catalogue != home] if area else []), Measure.id, Series.area != area, Series.id, Value.period
+            *([Measure.catalogue != home_catalogue] if area else []),
+            Measure.id,
+            Series.area != area,
+            Series.id,
+            Value.period,
         )
     )
     if area:
@@ -71,36 +75,57 @@ def exported_rows(
         query = query.where(Measure.catalogue == catalogue)
     rows = (
         ExportedRow(
-            row.label or row.name, row.area or None, row.period, row.number, row.unit, row.source or row.file_name,
-            row.name, row.dimensions, row.status, row.version, row.period_kind.removeprefix("fiscal_"),
-            is_fiscal(row.period_kind), row.missing, row.expected_on and row.expected_on.isoformat(),
-            row.place or None, row.within or None, row.is_total, row.invented, row.catalogue, row.file_name,
+            row.label or row.name,
+            row.area or None,
+            row.period,
+            row.number,
+            row.unit,
+            row.source or row.file_name,
+            row.name,
+            row.dimensions,
+            row.status,
+            row.version,
+            row.period_kind.removeprefix("fiscal_"),
+            is_fiscal(row.period_kind),
+            row.missing,
+            row.expected_on and row.expected_on.isoformat(),
+            row.place or None,
+            row.within or None,
+            row.is_total,
+            row.invented,
+            row.catalogue,
+            row.file_name,
         )
         for row in session.execute(query.execution_options(yield_per=5_000))
-    )  # fmt: skip
-    yield from _without_copies(rows, home) if area and not catalogue else rows
+    )
+    yield from _without_copies(rows, home_catalogue) if area and not catalogue else rows
 
 
 def _home(area: str) -> str:
+    """Return an area's own catalogue. Districts and tambons use the catalogue of their province."""
     return f"TH-{area[:2]}" if area.isdecimal() else area
 
 
-def _without_copies(rows: Iterator[ExportedRow], home: str) -> Iterator[ExportedRow]:
-    """Skip the values for which the area's own catalogue, which comes first, has a number, and identical copies."""
-    own: set[object] = set()
+def _without_copies(rows: Iterator[ExportedRow], home_catalogue: str) -> Iterator[ExportedRow]:
+    """Skip identical copies, and values for which the area's own catalogue already has a number.
+
+    The rows of that catalogue must come first.
+    """
+    home_keys: set[object] = set()
     seen: set[object] = set()
     measure_key = cache(name_key)
     for row in rows:
-        where, when = (row.area, row.place, row.within), (row.period, row.fiscal)
-        key = (measure_key(row.name, row.unit), frozenset(row.dimensions.items()), where, when)
-        if key not in own and (key, row.value) not in seen:
+        location, period = (row.area, row.place, row.within), (row.period, row.fiscal)
+        key = (measure_key(row.name, row.unit), frozenset(row.dimensions.items()), location, period)
+        if key not in home_keys and (key, row.value) not in seen:
             seen.add((key, row.value))
-            if row.catalogue == home and row.value is not None:
-                own.add(key)
+            if row.catalogue == home_catalogue and row.value is not None:
+                home_keys.add(key)
             yield row
 
 
 def _lies_in(area: str) -> ColumnElement[bool]:
+    """Return the SQL condition for the series of an area and of the areas within it."""
     digits = area.removeprefix("TH-")
     if not digits.isdecimal():
         return Series.area == area

@@ -18,12 +18,12 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.remembered_choices import remember
 from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, source_of
 
-MOST_IN_REQUEST: Final = 20_000  # values
+MOST_IN_REQUEST: Final = 20_000
 
 
 @dataclass(frozen=True, slots=True)
 class ApplyImport:
-    """A preview as a person has confirmed it."""
+    """The job payload, which identifies the preview to apply and the person who confirmed it."""
 
     catalogue: str
     import_id: int
@@ -64,12 +64,15 @@ def job_key(stored: StoredImport) -> str:
 
 @collector_paused()
 def is_large(stored: StoredImport) -> bool:
-    """Tell whether a preview has too many values to record them during a request."""
+    """Return whether a preview has too many values to record them during a request."""
     return DataTable.load(stored.content).size > MOST_IN_REQUEST
 
 
 def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed: bool, office: str = "") -> None:
-    """Apply a small import now, or queue a large one. `office` remembers how the file was read."""
+    """Apply a small import now, or queue a large one.
+
+    A queued import saves the choices with which the file was read for `office`.
+    """
     if is_large(stored):
         actor = uow.actor
         job = ApplyImport(stored.scope, stored.id, stored.revision, actor.id, actor.capacity, office, seen, confirmed)

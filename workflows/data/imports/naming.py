@@ -16,39 +16,46 @@ from workflows.imports.readers.pipeline.driver import question_finding
 from workflows.imports.readers.pipeline.validation import NONE
 
 
-def with_names(listed: IndicatorList, options: DataOptions, choices: Choices) -> IndicatorList:
+def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices) -> IndicatorList:
     """Apply the names that the user has given, and ask for those that are missing."""
-    findings = [one for one in listed.findings if (one.code, one.field) != (Code.MISSING, MEASURE)]
-    names = {line.name for line in listed.lines}
+    findings = [finding for finding in indicators.findings if (finding.code, finding.field) != (Code.MISSING, MEASURE)]
+    names = {line.name for line in indicators.lines}
     if options.measure and len(names) > 1 and None not in names:
         findings.append(Finding(code=Code.CHOICE_UNUSED, text=f"{MEASURE}={options.measure}"))
     sheets: defaultdict[str | None, list[IndicatorLine]] = defaultdict(list)
-    for line in listed.lines:
+    for line in indicators.lines:
         sheets[line.at.sheet].append(line)
-    decided = {one.key: one for one in listed.interpretation.choices}
+    choices_by_key = {choice.key: choice for choice in indicators.interpretation.choices}
     lines, questions = [], []
-    for sheet, own in sheets.items():
+    for sheet, sheet_lines in sheets.items():
         answer = chosen(choices, Aspect.CONTEXT, MEASURE, sheet)
-        given = answer if answer and answer != NONE else options.measure
-        if any(not one.measure for one in own) or all(PART.fullmatch(one.name or one.measure or "") for one in own):
-            given = given or options.default_measure
+        user_name = answer if answer and answer != NONE else options.measure
+        if any(not line.measure for line in sheet_lines) or all(
+            PART.fullmatch(line.name or line.measure or "") for line in sheet_lines
+        ):
+            user_name = user_name or options.default_measure
             choice = Choice(
-                aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value=given,
-                origin=Origin.USER if given else Origin.ASSUMED, source=CellRef(sheet, own[0].at.row, 0),
-            )  # fmt: skip
-            decided[choice.key] = choice
-            if not given:
+                aspect=Aspect.CONTEXT,
+                subject=MEASURE,
+                sheet=sheet,
+                value=user_name,
+                origin=Origin.USER if user_name else Origin.ASSUMED,
+                source=CellRef(sheet, sheet_lines[0].at.row, 0),
+            )
+            choices_by_key[choice.key] = choice
+            if not user_name:
                 questions.append(Question(choice=choice, reason="measure_unstated"))
                 continue
-        lines += [_named(one, given if len(names) == 1 or not one.name else "") for one in own]
-    asked = [*listed.interpretation.questions, *questions]
-    interpretation = replace(listed.interpretation, choices=list(decided.values()), questions=asked)
-    return IndicatorList(lines, [*findings, *map(question_finding, questions)], interpretation, listed.tables)
+        lines += [_named(line, user_name if len(names) == 1 or not line.name else "") for line in sheet_lines]
+    all_questions = [*indicators.interpretation.questions, *questions]
+    interpretation = replace(indicators.interpretation, choices=list(choices_by_key.values()), questions=all_questions)
+    return IndicatorList(lines, [*findings, *map(question_finding, questions)], interpretation, indicators.tables)
 
 
-def _named(line: IndicatorLine, given: str) -> IndicatorLine:
-    if not given:
+def _named(line: IndicatorLine, user_name: str) -> IndicatorLine:
+    """Give a series the user's name. Without one, an unnamed series is named after its full label."""
+    if not user_name:
         return line if line.name else replace(line, name=line.measure, dimensions={})
-    name, unit = split_unit(given)
-    label = " ".join([given, *line.dimensions.values()])
-    return replace(line, name=name or given, measure=label, unit=line.unit or unit)
+    name, unit = split_unit(user_name)
+    label = " ".join([user_name, *line.dimensions.values()])
+    return replace(line, name=name or user_name, measure=label, unit=line.unit or unit)

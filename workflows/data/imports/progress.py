@@ -45,6 +45,7 @@ def progress_of(session: Session, job: QueuedJob) -> Progress:
 
 
 def _path(session: Session) -> Path | None:
+    """Return the path of the progress file, or None if the database is not an SQLite file."""
     url = session.get_bind().engine.url
     is_file = url.get_backend_name() == "sqlite" and Path(url.database or "").is_file()
     return Path(f"{url.database}-progress") if is_file else None

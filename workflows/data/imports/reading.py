@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 __all__ = ["DataOptions", "DataReader", "read_file"]
 
 MOST_ROWS_IN_FULL: Final = 20_000
-"""Of a longer table, a catalogue takes only its own area's rows unless the user chooses otherwise."""
+"""From a longer table, only the rows of the catalogue's area are imported by default."""
 _ANSWERED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
 
 
@@ -53,29 +53,33 @@ class DataReader(TableReader):
         if table := read_export(opened, self._options):
             return Parsed(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
         source = self.mask(opened, choices)
-        listed = self._compared(source, choices)
-        table = convert(listed, SourceNotes(source, listed.interpretation), self._options)
-        examples = examples_of(listed.lines, listed.tables, members_of(self.catalogue) or [self.catalogue])
+        indicators = self._compared(source, choices)
+        table = convert(indicators, SourceNotes(source, indicators.interpretation), self._options)
+        examples = examples_of(indicators.lines, indicators.tables, members_of(self.catalogue) or [self.catalogue])
         table = with_province_notice(replace(table, examples=examples), self.catalogue)
-        interpretation = with_repeat_question(listed.interpretation, table, choices)
-        return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in listed.lines}))
+        interpretation = with_repeat_question(indicators.interpretation, table, choices)
+        return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in indicators.lines}))
 
     def _compared(self, source: Opened, choices: Choices) -> IndicatorList:
         """Read the series, and add the choices and questions that a comparison with the catalogue raises."""
         from workflows.data.imports.stored_figures import StoredFigures
 
-        listed = self._series(source, choices)
+        indicators = self._series(source, choices)
         if self._session is None:
-            return listed
+            return indicators
         interpreter = Interpreter(choices)
         stored = StoredFigures(self._session, self.catalogue, self._options.unit, interpreter)
-        if continued := stored.continued_subjects(listed):
-            listed = self._series(source, choices, continued)
-        stored.check(listed.lines)
-        own = listed.interpretation
-        added = interpreter.result(own.outcome)
-        both = replace(own, choices=[*own.choices, *added.choices], questions=[*own.questions, *added.questions])
-        return replace(listed, interpretation=both)
+        if continued := stored.continued_subjects(indicators):
+            indicators = self._series(source, choices, continued)
+        stored.check(indicators.lines)
+        interpretation = indicators.interpretation
+        added = interpreter.result(interpretation.outcome)
+        merged = replace(
+            interpretation,
+            choices=[*interpretation.choices, *added.choices],
+            questions=[*interpretation.questions, *added.questions],
+        )
+        return replace(indicators, interpretation=merged)
 
     def _series(self, source: Opened, choices: Choices, without_subject: Collection[str] = ()) -> IndicatorList:
         from workflows.data.imports.naming import with_names
@@ -84,7 +88,7 @@ class DataReader(TableReader):
         from workflows.data.imports.unit_questions import with_unit_questions
 
         is_large = sum(len(sheet.rows) for sheet in source.sheets) > MOST_ROWS_IN_FULL
-        listed = read_indicators(
+        indicators = read_indicators(
             source,
             province=self.catalogue,
             members=members_of(self.catalogue),
@@ -92,7 +96,7 @@ class DataReader(TableReader):
             without_subject=without_subject,
             other_provinces="skip" if is_large else "read",
         )
-        return with_unit_questions(with_names(listed, self._options, choices), self._options)
+        return with_unit_questions(with_names(indicators, self._options, choices), self._options)
 
 
 def read_file(

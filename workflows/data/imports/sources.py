@@ -27,23 +27,23 @@ class SourceNotes:
         self._notes: dict[str | None, list[tuple[int, str]]] = {}
         self._stand_above: set[str | None] = set()
         for sheet in opened.sheets:
-            found, has_data = [], False
+            notes, has_data = [], False
             for row in sheet.rows:
-                at = Place(sheet.name, row.number)
-                if interpretation.roles.get(at) in (RowRole.DATA, RowRole.TOTAL):
+                place = Place(sheet.name, row.number)
+                if interpretation.roles.get(place) in (RowRole.DATA, RowRole.TOTAL):
                     has_data = True
-                elif at not in headers:
+                elif place not in headers:
                     text = tidy(" ".join(dict.fromkeys(map(shown, row.values))))
                     if note := _NOTE.search(text[:_LONGEST]):
-                        found.append((row.number, note))
+                        notes.append((row.number, note))
                         self._stand_above.update(() if has_data else [sheet.name])
-            thai = [(number, note) for number, note in found if not note["english"]]
-            self._notes[sheet.name] = [(number, _name(note)) for number, note in thai or found]
+            thai = [(number, note) for number, note in notes if not note["english"]]
+            self._notes[sheet.name] = [(number, _name(note)) for number, note in thai or notes]
 
-    def of(self, at: Place) -> str:
+    def of(self, place: Place) -> str:
         """Return the source of a row, or an empty string."""
-        notes = self._notes[at.sheet]
-        index = bisect_left(notes, (at.row, "")) - (at.sheet in self._stand_above)
+        notes = self._notes[place.sheet]
+        index = bisect_left(notes, (place.row, "")) - (place.sheet in self._stand_above)
         return notes[max(0, min(index, len(notes) - 1))][1] if notes else ""
 
 

@@ -25,11 +25,11 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Ch
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.validation import VALUES
 
-_MOST_SERIES: Final = 200  # that are compared
-_MOST_NAMES: Final = 20  # of a table, that are looked up
+_MOST_SERIES: Final = 200
+_MOST_NAMES: Final = 20  # per table
 _FAR_IN_PERIOD, _FAR_IN_YEARS = Decimal("1.5"), Decimal(4)  # factors
 _NEAR_YEARS: Final = 3
-_FEWEST: Final = 2  # figures that show a pattern
+_FEWEST: Final = 2  # Fewer figures do not show a pattern.
 
 
 class _Pair(NamedTuple):
@@ -48,28 +48,37 @@ class _Pair(NamedTuple):
 
 
 class StoredFigures:
-    """Asks the questions that only the catalogue can raise."""
+    """Compares a file's figures with the stored ones, and asks the user about doubtful matches."""
 
     def __init__(self, session: Session, catalogue: str, default_unit: str, interpreter: Interpreter) -> None:
         self._session, self._catalogue = session, catalogue
         self._default_unit, self._interpreter = default_unit, interpreter
 
-    def continued_subjects(self, listed: IndicatorList) -> set[str]:
+    def continued_subjects(self, indicators: IndicatorList) -> set[str]:
         """Return the keys of the subjects whose tables continue measures that were stored without a subject."""
-        if not any(table.subject_key for table in listed.tables):
+        if not any(table.subject_key for table in indicators.tables):
             return set()
-        choices = {choice.key: choice for choice in listed.interpretation.choices}
+        choices = {choice.key: choice for choice in indicators.interpretation.choices}
         keys: defaultdict[str, list[str]] = defaultdict(list)
         lines: defaultdict[str, list[IndicatorLine]] = defaultdict(list)
-        for table, own in zip(listed.tables, lines_by_table(listed.lines, listed.tables), strict=True):
+        for table, table_lines in zip(
+            indicators.tables, lines_by_table(indicators.lines, indicators.tables), strict=True
+        ):
             if table.subject_key:  # Tables with one subject, such as a sheet for each year, are decided together.
                 keys[choices[table.subject_key].value].append(table.subject_key)
-                lines[choices[table.subject_key].value] += own
-        continued = (same for subject, same in keys.items() if self._continues(choices[same[0]], lines[subject]))
-        return {key for same in continued for key in same}
+                lines[choices[table.subject_key].value] += table_lines
+        continued = (
+            subject_keys
+            for subject, subject_keys in keys.items()
+            if self._continues(choices[subject_keys[0]], lines[subject])
+        )
+        return {key for subject_keys in continued for key in subject_keys}
 
     def check(self, lines: Sequence[IndicatorLine]) -> None:
-        """Ask if most figures of a measure are far from the stored ones. A tenfold change is confirmed anyway."""
+        """Ask the user if most figures of a measure are far from the stored ones.
+
+        Tenfold changes raise no question here, because the user confirms them separately.
+        """
         by_name: defaultdict[object, list[_Pair]] = defaultdict(list)
         for pair in self._pairs(lines):
             by_name[pair.line.name, pair.line.unit].append(pair)
@@ -89,7 +98,10 @@ class StoredFigures:
                 return
 
     def _continues(self, subject: Choice, lines: Sequence[IndicatorLine]) -> bool:
-        """Let the figures of shared periods decide, and ask if they cannot."""
+        """Return whether series continue a measure that was stored without this subject.
+
+        The figures of shared periods decide. If they are inconclusive, the user is asked.
+        """
         renamed = [line for line in lines if line.label and line.label != line.name]
         names = {(line.name or "", line.label, line.unit or self._default_unit): None for line in renamed}
         older = None
@@ -101,7 +113,9 @@ class StoredFigures:
                 older = {"text": name, "other": measure.name}
         if older is None:
             return False
-        pairs = [one for one in self._pairs(replace(line, name=line.label) for line in renamed) if one.is_same_period]
+        pairs = [
+            pair for pair in self._pairs(replace(line, name=line.label) for line in renamed) if pair.is_same_period
+        ]
         is_same = len(pairs) >= _FEWEST and all(pair.number == pair.stored for pair in pairs)
         proposal = Choice(
             aspect=Aspect.OLDER_NAME,
@@ -129,7 +143,7 @@ class StoredFigures:
             current = filter(None, map(current_of, history.series[target.id].values()))
             stored = {version.period: Decimal(version.number) for version in current if version.number}
             for figure in line.figures.values() if stored else ():
-                period = next((one for one in _nearby(figure) if one in stored), "")
+                period = next((candidate for candidate in _nearby(figure) if candidate in stored), "")
                 if figure.value and period and stored[period]:
                     yield _Pair(line, figure, figure.value, stored[period], period == figure.period.text)
 
@@ -155,7 +169,7 @@ def _nearby(figure: Figure) -> Iterator[str]:
 
 
 def _are_far(pairs: Sequence[_Pair]) -> bool:
-    """Tell whether most figures are far off. Shared periods decide if there are enough of them."""
+    """Return whether most figures are far off. Only shared periods count if there are enough of them."""
     shared = [pair for pair in pairs if pair.is_same_period]
     compared = shared if len(shared) >= _FEWEST else pairs
     return len(compared) >= _FEWEST and 2 * sum(pair.is_far for pair in compared) > len(compared)

@@ -21,7 +21,7 @@ Cell: TypeAlias = tuple[str, str | None, str]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DataOptions:
-    """What a user or a subscription says about a file."""
+    """The options that a user or a subscription supplies with a file."""
 
     source: str = ""  # replaces the file's sources
     measure: str = ""  # names unnamed values, or replaces the file's only name
@@ -30,6 +30,7 @@ class DataOptions:
     default_measure: str = ""
     url: str = ""
     published_on: str = ""
+    # The `Channel` through which the file arrived.
     how: str = Channel.IMPORT.value
     invented: bool = False
     unit_candidates: Sequence[str] = ()  # The reviewer is asked about these if neither the file nor `unit` has a unit.
@@ -37,7 +38,7 @@ class DataOptions:
     @classmethod
     def of(cls, stored: Mapping[str, Any]) -> Self:
         """Return the options that were stored with an import."""
-        return cls(**{one.name: stored[one.name] for one in fields(cls) if one.name in stored})
+        return cls(**{field.name: stored[field.name] for field in fields(cls) if field.name in stored})
 
 
 class TableSeries(NamedTuple):
@@ -58,7 +59,7 @@ class TableSeries(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Example:
-    """One value with all that was read about it."""
+    """An example value with the measure, area, period and unit that were read for it."""
 
     cell: CellRef
     measure: str
@@ -90,23 +91,36 @@ class DataTable:
     @property
     def size(self) -> int:
         """The number of values."""
-        return sum(len(one.cells) for one in self.series)
+        return sum(len(series.cells) for series in self.series)
 
     @property
     def rejected(self) -> list[Finding]:
         """The cells that could not be read, and are not imported."""
-        return [one for one in self.findings if one.code is Code.UNREADABLE]
+        return [finding for finding in self.findings if finding.code is Code.UNREADABLE]
 
     def observations(self) -> Iterator[Observation]:
         """Yield the values in the form that the catalogue records."""
         no_data = Missing.NO_DATA
         for name, unit, label, area, place, within, dimensions, fiscal, is_total, source, cells in self.series:
             for period, number, state in cells:
-                one = Observation(
-                    period, None if number is None else Decimal(number), name, unit, area, dimensions, fiscal,
-                    "final" if number is None else state, source, no_data, None, place, within, is_total, label,
-                )  # fmt: skip
-                yield one if number is not None else _without_number(one, state)
+                observation = Observation(
+                    period,
+                    None if number is None else Decimal(number),
+                    name,
+                    unit,
+                    area,
+                    dimensions,
+                    fiscal,
+                    "final" if number is None else state,
+                    source,
+                    no_data,
+                    None,
+                    place,
+                    within,
+                    is_total,
+                    label,
+                )
+                yield observation if number is not None else _without_number(observation, state)
 
     def dump(self) -> str:
         """Return the table as JSON. The series bypass the import codec, which takes seconds for a large table."""
@@ -120,10 +134,13 @@ class DataTable:
         parts = json.loads(content)
         findings = build(parse(parts["findings"]), list[Finding])
         examples = build(parse(parts.get("examples", "[]")), list[TableExamples])
-        return cls([TableSeries(*one) for one in parts["series"]], findings, DataOptions.of(parts["options"]), examples)
+        return cls(
+            [TableSeries(*series) for series in parts["series"]], findings, DataOptions.of(parts["options"]), examples
+        )
 
 
 def _without_number(observation: Observation, reason: str) -> Observation:
+    """Add the reason for a missing number, which is a `Missing` code or the expected ISO date."""
     if reason[0].isdigit():
         return observation._replace(missing=Missing.EXPECTED, expected_on=dt.date.fromisoformat(reason))
     return observation._replace(missing=reason)

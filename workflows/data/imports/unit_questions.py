@@ -16,16 +16,16 @@ _UNSTATED: Final = re.compile(rf"(\d+/)?{NONE}")
 """The subject of the choice for all of a table's values without a unit."""
 
 
-def with_unit_questions(listed: IndicatorList, options: DataOptions) -> IndicatorList:
+def with_unit_questions(indicators: IndicatorList, options: DataOptions) -> IndicatorList:
     """Add a question for each table whose values still lack a unit."""
     candidates = options.unit_candidates
     if options.unit or not candidates:
-        return listed
-    sheets = {line.at.sheet for line in listed.lines if not line.unit}
-    questions = list(listed.interpretation.questions)
-    for choice in listed.interpretation.choices:
+        return indicators
+    sheets = {line.at.sheet for line in indicators.lines if not line.unit}
+    questions = list(indicators.interpretation.questions)
+    for choice in indicators.interpretation.choices:
         is_unstated = choice.aspect is Aspect.UNIT and _UNSTATED.fullmatch(choice.subject)
         if is_unstated and choice.sheet in sheets and choice.origin is not Origin.USER:
             proposal = replace(choice, value=candidates[0], options=tuple(candidates))
             questions.append(Question(choice=proposal, reason="unit_ambiguous", facts={"text": " / ".join(candidates)}))
-    return replace(listed, interpretation=replace(listed.interpretation, questions=questions))
+    return replace(indicators, interpretation=replace(indicators.interpretation, questions=questions))

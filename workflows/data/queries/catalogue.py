@@ -30,16 +30,16 @@ class MeasureFilter:
 
 def readable_catalogues(session: Session, access: DataAccess) -> list[str]:
     """Return the catalogues that a person can choose, with their default first."""
-    filled = select(Unit.code).where(exists().where(Measure.catalogue == Unit.code))
+    with_measures = select(Unit.code).where(exists().where(Measure.catalogue == Unit.code))
     if not access.reads_all:
-        own = access.catalogues
-        return [*own[:1], *session.scalars(filled.where(Unit.code.in_(own[1:])))]
-    home, with_data = served(session), set(session.scalars(filled))
+        catalogues = access.catalogues
+        return [*catalogues[:1], *session.scalars(with_measures.where(Unit.code.in_(catalogues[1:])))]
+    home, with_data = served(session), set(session.scalars(with_measures))
     units = with_data.union(staffed_units(session) or (*provinces(), *clusters()))
     return sorted(units, key=lambda unit: (unit != home, unit not in with_data, unit in clusters(), unit))
 
 
-def find_measures(session: Session, catalogue: str, wanted: MeasureFilter, *, by_owner: bool = False) -> list[int]:
+def find_measures(session: Session, catalogue: str, criteria: MeasureFilter, *, by_owner: bool = False) -> list[int]:
     """Return the IDs of the matching measures in dictionary order.
 
     Python matches and sorts the names, because the two databases treat Thai differently.
@@ -48,14 +48,14 @@ def find_measures(session: Session, catalogue: str, wanted: MeasureFilter, *, by
         select(Measure.id, Measure.name, Measure.unit, Measure.meaning, Unit.name_th, Unit.name_order, Unit.code)
         .join(Unit, Unit.code == Measure.owner)
         .where(Measure.catalogue == catalogue)
-        .where(Measure.archived_at.is_not(None) if wanted.archived else Measure.archived_at.is_(None))
+        .where(Measure.archived_at.is_not(None) if criteria.archived else Measure.archived_at.is_(None))
     )
-    if wanted.owner:
-        query = query.where(Measure.owner == wanted.owner)
-    if wanted.expired_on:
-        query = query.where(Measure.expires_on < wanted.expired_on, ~Measure.reference_only)
+    if criteria.owner:
+        query = query.where(Measure.owner == criteria.owner)
+    if criteria.expired_on:
+        query = query.where(Measure.expires_on < criteria.expired_on, ~Measure.reference_only)
     rows = list(session.execute(query))
-    if words := fold(canonical(wanted.text)).split():
+    if words := fold(canonical(criteria.text)).split():
         texts = (fold(canonical(f"{row.name}|{row.unit}|{row.meaning}|{row.name_th}")).replace(" ", "") for row in rows)
         rows = [row for row, text in zip(rows, texts, strict=True) if all(word in text for word in words)]
     rows.sort(key=lambda row: ((row.name_order, row.code) if by_owner else (), name_order(row.name), row.id))

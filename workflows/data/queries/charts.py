@@ -19,16 +19,16 @@ from workflows.data.states import Status
 class Wording:
     """The texts and links of charts, in the reader's language."""
 
-    period: Callable[[str, str], str]  # from a period and its kind
-    area: Callable[[str, str], str]  # from a code and the name of a place
+    period: Callable[[str, str], str]  # takes a period and its kind
+    area: Callable[[str, str], str]  # takes an area code and the name of a place
     note: Callable[[Figure], str]
     url: Callable[[Figure], str]
-    break_label: Callable[[str], str]  # from the cause of a break
+    break_label: Callable[[str], str]  # takes the cause of a break
     target: str
 
 
 def is_yearly(series: Series) -> bool:
-    """Tell whether a series can be compared with a plan's yearly targets."""
+    """Return whether a series can be compared with a plan's yearly targets."""
     return series.period_kind in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
 
 
@@ -42,54 +42,65 @@ class SeriesCharts:
 
     def history(self, figures: Sequence[Figure], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
         """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
-        kind, words = self.series.period_kind, self.wording
+        kind, wording = self.series.period_kind, self.wording
         points = tuple(
             Point(
-                first_day(one.period, kind),
-                words.period(one.period, kind),
-                one.number,
-                provisional=one.status != Status.FINAL,
-                note=words.note(one),
-                url=words.url(one),
+                first_day(figure.period, kind),
+                wording.period(figure.period, kind),
+                figure.number,
+                provisional=figure.status != Status.FINAL,
+                note=wording.note(figure),
+                url=wording.url(figure),
             )
-            for one in figures
+            for figure in figures
         )
-        lines = [Line(words.area(self.series.area, self.series.place), points)]
+        lines = [Line(wording.area(self.series.area, self.series.place), points)]
         for by_year in targets if is_yearly(self.series) else ():
-            aims = tuple(self._point(str(year), by_year[year]) for year in sorted(by_year))
-            years = "–".join(dict.fromkeys((aims[0].label, aims[-1].label)))
-            lines.append(Line(f"{words.target} {years}", aims, target=True))
+            target_points = tuple(self._point(str(year), by_year[year]) for year in sorted(by_year))
+            years = "–".join(dict.fromkeys((target_points[0].label, target_points[-1].label)))
+            lines.append(Line(f"{wording.target} {years}", target_points, target=True))
         breaks = (
-            Break(first_day(containing(one.on, kind), kind), words.break_label(one.cause))
-            for one in breaks_of(self.measure, self.series)
+            Break(first_day(containing(series_break.on, kind), kind), wording.break_label(series_break.cause))
+            for series_break in breaks_of(self.measure, self.series)
         )
-        shown = tuple(one for one in breaks if points[0].at < one.at <= points[-1].at)
-        return LineChart(self.measure.name, tuple(lines), self.measure.unit, shown)
+        visible_breaks = tuple(
+            series_break for series_break in breaks if points[0].at < series_break.at <= points[-1].at
+        )
+        return LineChart(self.measure.name, tuple(lines), self.measure.unit, visible_breaks)
 
     def trend(self, figures: Sequence[Figure]) -> Sparkline | None:
         """Draw the values since the last break as a small line, if they include at least two numbers."""
-        since = figures
+        since_break = figures
         if not comparable(self.measure, self.series, figures[0].period, figures[-1].period):
-            since = [one for one in figures if comparable(self.measure, self.series, one.period, figures[-1].period)]
-        if sum(one.number is not None for one in since) <= 1:
+            since_break = [
+                figure for figure in figures if comparable(self.measure, self.series, figure.period, figures[-1].period)
+            ]
+        if sum(figure.number is not None for figure in since_break) <= 1:
             return None
-        return Sparkline(self.measure.name, tuple(self._point(one.period, one.number) for one in since))
+        return Sparkline(self.measure.name, tuple(self._point(figure.period, figure.number) for figure in since_break))
 
     def bars(self, title: str, heading: str, figures: Sequence[tuple[str, Figure]]) -> BarChart:
         """Draw labelled values in the given order, and highlight this series."""
-        words = self.wording
+        wording = self.wording
         bars = tuple(
-            Bar(label, one.number, one.series_id == self.series.id, words.note(one), words.url(one))
-            for label, one in figures
+            Bar(label, figure.number, figure.series_id == self.series.id, wording.note(figure), wording.url(figure))
+            for label, figure in figures
         )
         return BarChart(title, bars, self.measure.unit, heading)
 
     def map(self, title: str, rows: Sequence[AreaFigure], province: str = "") -> AreaMap:
         """Draw the provinces of the country, or the districts of a province."""
-        words = self.wording
+        wording = self.wording
         areas = tuple(
-            Area(code, words.area(code, ""), one.number, code == self.series.area, words.note(one), words.url(one))
-            for code, one in ((row.area, row.figure) for row in rows)
+            Area(
+                code,
+                wording.area(code, ""),
+                figure.number,
+                code == self.series.area,
+                wording.note(figure),
+                wording.url(figure),
+            )
+            for code, figure in ((row.area, row.figure) for row in rows)
         )
         return AreaMap(title, areas, self.measure.unit, province)
 

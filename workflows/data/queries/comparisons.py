@@ -35,7 +35,7 @@ class AreaFigure(NamedTuple):
 class Comparison:
     """The values of other areas for the same period and dimensions."""
 
-    neighbours: list[AreaFigure]  # the area itself and its equals, such as the provinces of its cluster
+    neighbours: list[AreaFigure]  # the area and its peers, such as the provinces of its cluster
     wider: list[AreaFigure]  # the areas that contain it, smallest first
     parts: list[AreaFigure]  # the largest areas that it contains
     rank: tuple[int, int] | None  # a province's position from the top, and the number of provinces with a number
@@ -47,18 +47,18 @@ def compare(session: Session, series: Series, period: str) -> Comparison:
     """Return what other areas reported for a period."""
     province = province_around(series)
     near = inside([province]) if province else Series.within == series.within
-    found = _area_figures(session, series, period, _IS_LARGE | near)
-    rows = [row._replace(level=_level(row)) if row.place else row for row in found]
+    figures = _area_figures(session, series, period, _IS_LARGE | near)
+    rows = [row._replace(level=_level(row)) if row.place else row for row in figures]
     by_area = {row.area or row.place: row for row in rows if row.figure.number is not None}
-    equals = [row for row in rows if row.level == _level(series)]
+    peers = [row for row in rows if row.level == _level(series)]
     if series.level == Level.PROVINCE and (cluster := cluster_of(series.area)):
-        equals = [row for row in equals if cluster_of(row.area) == cluster]
+        peers = [row for row in peers if cluster_of(row.area) == cluster]
     elif series.level == Level.TAMBON:
-        equals = [row for row in equals if row.within == series.within]
+        peers = [row for row in peers if row.within == series.within]
     wider = dict.fromkeys([series.within, province, *published_wider(province or series.area, by_area)])
     provinces = [row for row in by_area.values() if row.level == Level.PROVINCE]
     return Comparison(
-        neighbours=equals if len(equals) > 1 else [row for row in equals if row.figure.series_id == series.id],
+        neighbours=peers if len(peers) > 1 else [row for row in peers if row.figure.series_id == series.id],
         wider=[by_area[code] for code in wider if code in by_area and code != series.area],
         parts=_parts(series, rows),
         rank=_rank(series, provinces),
@@ -114,11 +114,13 @@ def _level(row: Series | AreaFigure) -> str:
 
 
 def _peers(series: Series) -> ColumnElement[bool]:
+    """Return the SQL condition for series with the same measure, dimensions and kind of period."""
     same_kind = (Series.dimension_key == series.dimension_key) & (Series.period_kind == series.period_kind)
     return (Series.measure_id == series.measure_id) & same_kind
 
 
 def _on_map(province: str) -> ColumnElement[bool]:
+    """Return the SQL condition for a province's districts, or for all provinces if `province` is empty."""
     return (Series.level == Level.DISTRICT) & inside([province]) if province else Series.level == Level.PROVINCE
 
 
@@ -134,6 +136,7 @@ def _area_figures(session: Session, series: Series, period: str, areas: ColumnEl
 
 
 def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
+    """Return the figures of the largest areas within the area of a series."""
     if series.level == Level.NATION:
         return [row for row in rows if row.level == Level.REGION]
     if not series.area:
@@ -146,6 +149,7 @@ def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
 
 
 def _rank(series: Series, provinces: list[AreaFigure]) -> tuple[int, int] | None:
+    """Return a province's rank from the top and the number of ranked provinces, if it has a rank."""
     numbers = {row.area: row.figure.number for row in provinces if row.figure.number is not None}
     if series.area not in numbers or len(numbers) == 1:
         return None

@@ -43,8 +43,8 @@ def province_around(series: Series) -> str:
 def wider_areas(area: str) -> list[str]:
     """Return the cluster, region and nation that contain a province or a larger area."""
     cluster = cluster_of(area)
-    found = [cluster, clusters()[cluster].region, NATION] if cluster else [NATION]
-    return [code for code in found if code != area]
+    codes = [cluster, clusters()[cluster].region, NATION] if cluster else [NATION]
+    return [code for code in codes if code != area]
 
 
 def inside(provinces: Sequence[str]) -> ColumnElement[bool]:
@@ -76,20 +76,23 @@ def leading_series(
 ) -> dict[int, list[Series]]:
     """Return the series that represent some measures of one catalogue, the default first.
 
-    A measure with a total has one. Without a total it has several of equal standing, such as one for each district.
-    `area` and `kind` are preferred to the catalogue's own area and the measure's kind of period.
+    A measure with a total is represented by that one series. Without a total it has several of equal rank, such as one
+    for each district. `area` and `kind` are preferred to the catalogue's area and the measure's kind of period.
     """
-    found: dict[int, list[Series]] = {}
+    leading: dict[int, list[Series]] = {}
     if not measures:
-        return found
+        return leading
     kinds = {measure.id: kind or measure.period_kind for measure in measures}
     for query in _searches(area or measures[0].catalogue):
-        if missing := sorted(kinds.keys() - found.keys()):
+        if missing := sorted(kinds.keys() - leading.keys()):
             candidates = defaultdict(list)
             for series in session.scalars(query, {"measures": missing}):
                 candidates[series.measure_id].append(series)
-            found |= {measure_id: _best(each, kinds[measure_id]) for measure_id, each in candidates.items()}
-    return found
+            leading |= {
+                measure_id: _best(measure_series, kinds[measure_id])
+                for measure_id, measure_series in candidates.items()
+            }
+    return leading
 
 
 def series_order(home: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
@@ -97,7 +100,11 @@ def series_order(home: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
     members, wider = provinces_around(home), wider_areas(home)
 
     def key(series: Series) -> tuple[int, ...]:
-        nearness = (series.area != home, province_around(series) not in members, *(series.area != one for one in wider))
+        nearness = (
+            series.area != home,
+            province_around(series) not in members,
+            *(series.area != area for area in wider),
+        )
         return series.latest_period is None, *nearness, *_rank(series, kind), series.id
 
     return key
@@ -114,8 +121,8 @@ def get_series(session: Session, measure: Measure, series_id: int) -> Series:
 def series_in_area(session: Session, series: Series) -> list[Series]:
     """Return the series of the same measure and area, in the order of their source."""
     query = select(Series).where(same_area(series), is_in_use()).order_by(Series.id).limit(MAX_CHOICES)
-    found = list(session.scalars(query))
-    return found if series in found else [*found, series]
+    area_series = list(session.scalars(query))
+    return area_series if series in area_series else [*area_series, series]
 
 
 def counterpart(session: Session, series: Series, elsewhere: Series) -> Series:
@@ -123,23 +130,26 @@ def counterpart(session: Session, series: Series, elsewhere: Series) -> Series:
     if (series.area, series.place) == (elsewhere.area, elsewhere.place):
         return series
     candidates = series_in_area(session, elsewhere)
-    alike = [one for one in candidates if one.dimension_key == series.dimension_key]
+    alike = [candidate for candidate in candidates if candidate.dimension_key == series.dimension_key]
     return _best(alike or candidates, series.period_kind)[0]
 
 
-def area_choices(session: Session, measure: Measure, shown: Series) -> list[AreaChoice]:
-    """Return the areas of a measure. Below provinces, only those in the own and the shown province are listed."""
-    near = list(filter(None, [*provinces_around(measure.catalogue), province_around(shown)]))
+def area_choices(session: Session, measure: Measure, current: Series) -> list[AreaChoice]:
+    """Return the areas for which a measure has series.
+
+    Areas below a province are listed only for the catalogue's provinces and for the province of the `current` series.
+    """
+    near = list(filter(None, [*provinces_around(measure.catalogue), province_around(current)]))
     query = (
         select(func.min(Series.id), Series.area, Series.place, Series.level)
-        .where(Series.measure_id == measure.id, ~same_area(shown), is_in_use())
-        .where(Series.level.not_in(_BELOW_PROVINCE) | Series.within.in_(["", NATION, shown.within]) | inside(near))
+        .where(Series.measure_id == measure.id, ~same_area(current), is_in_use())
+        .where(Series.level.not_in(_BELOW_PROVINCE) | Series.within.in_(["", NATION, current.within]) | inside(near))
         .group_by(Series.area, Series.place, Series.level)
         .order_by(func.min(Series.id))
         .limit(MAX_CHOICES)
     )
     rows = session.execute(query).all()
-    return [AreaChoice(shown.id, shown.area, shown.place, shown.level), *map(AreaChoice._make, rows)]
+    return [AreaChoice(current.id, current.area, current.place, current.level), *map(AreaChoice._make, rows)]
 
 
 def same_area(series: Series) -> ColumnElement[bool]:
@@ -163,6 +173,7 @@ def _searches(home: str) -> list[Select[Series]]:
 
 
 def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
+    """Return the query for each measure's first matching series, largest areas and totals first."""
     order = (case(LEVEL_ORDER, value=Series.level), Series.dimension_key != "", Series.is_total.desc(), Series.id)
     position = func.row_number().over(partition_by=Series.measure_id, order_by=order).label("position")
     ranked = select(Series, position).where(Series.measure_id.in_(bindparam("measures")), condition).subquery()
@@ -171,12 +182,14 @@ def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
 
 
 def _rank(series: Series, kind: str) -> tuple[int, ...]:
+    """Return a sort key that prefers large areas, totals and this kind of period."""
     is_part_of_places = series.level == Level.PLACE and not series.is_total
     kinds = (series.period_kind != kind, _KIND_ORDER[series.period_kind])
     return LEVEL_ORDER[series.level], is_part_of_places, parts_named(series.dimensions), *kinds
 
 
 def _best(candidates: Sequence[Series], kind: str) -> list[Series]:
+    """Return the series that share the best rank, with the most recent data first."""
     best = min(_rank(series, kind) for series in candidates)
     equals = (series for series in candidates if _rank(series, kind) == best)
     return sorted(equals, key=lambda series: (series.latest_period or "", -series.id), reverse=True)

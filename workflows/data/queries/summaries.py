@@ -40,7 +40,7 @@ class Summary:
 
     measure: Measure
     lines: list[SeriesSummary]
-    has_more: bool  # further series of equal standing were left out
+    has_more: bool  # further series of equal rank were left out
 
     @property
     def is_about_wider_area(self) -> bool:
@@ -50,15 +50,15 @@ class Summary:
 
 def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False) -> list[Summary]:
     """Summarise one page of a catalogue's measures in the given order, each with up to `lines` series."""
-    by_id = {one.id: one for one in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
-    measures = [by_id[one] for one in measure_ids]
+    by_id = {measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
+    measures = [by_id[measure_id] for measure_id in measure_ids]
     leading = leading_series(session, measures)
     ids = [series.id for equals in leading.values() for series in equals[:lines]]
     recent = _recent(session, ids)
     sources = batches_of(session, (figures[-1] for figures in recent.values()))
     wider = _wider(session, measures, ids) if compared and ids else {}
 
-    def line(measure: Measure, series: Series) -> SeriesSummary:
+    def summarise_series(measure: Measure, series: Series) -> SeriesSummary:
         figures, around = recent[series.id], wider.get(series.id, {})
         change = change_of(measure, series, figures[-1], figures)
         ordered = {area: around[area] for area in published_wider(measure.catalogue, around)}
@@ -67,7 +67,11 @@ def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, c
     return [
         Summary(
             measure,
-            [line(measure, series) for series in leading.get(measure.id, [])[:lines] if series.id in recent],
+            [
+                summarise_series(measure, series)
+                for series in leading.get(measure.id, [])[:lines]
+                if series.id in recent
+            ],
             len(leading.get(measure.id, ())) > lines,
         )
         for measure in measures
@@ -83,28 +87,29 @@ def _recent(session: Session, series_ids: list[int]) -> dict[int, list[Figure]]:
         .where(Series.latest_period.is_(None) | (Value.period <= Series.latest_period))
         .subquery()
     )
-    found = defaultdict(list)
+    figures = defaultdict(list)
     query = select(ranked).where(ranked.c.position <= RECENT_PERIODS).order_by(ranked.c.period)
     for row in session.execute(query).all():
-        found[row[0]].append(Figure._make(row[:-1]))
-    return found
+        figures[row[0]].append(Figure._make(row[:-1]))
+    return figures
 
 
 def _wider(session: Session, measures: list[Measure], series_ids: list[int]) -> dict[int, dict[str, Figure]]:
+    """Return the figures of the cluster, region and nation for the latest period of each series."""
     areas = wider_areas(measures[0].catalogue)
     places = [STATISTICAL_REGIONS[area] for area in areas if area in STATISTICAL_REGIONS]
-    own = Series.__table__.alias("own")
+    summarised = Series.__table__.alias("own")
     query = (
-        select(own.c.id, Series.area, Series.place, *FIGURE_COLUMNS)
-        .select_from(own)
-        .join(Series, (Series.measure_id == own.c.measure_id) & Series.area.in_([*areas, ""]))
-        .join(Value, (Value.series_id == Series.id) & (Value.period == own.c.latest_period))
-        .where(own.c.id.in_(series_ids), Series.id != own.c.id, Value.number.is_not(None), is_current())
+        select(summarised.c.id, Series.area, Series.place, *FIGURE_COLUMNS)
+        .select_from(summarised)
+        .join(Series, (Series.measure_id == summarised.c.measure_id) & Series.area.in_([*areas, ""]))
+        .join(Value, (Value.series_id == Series.id) & (Value.period == summarised.c.latest_period))
+        .where(summarised.c.id.in_(series_ids), Series.id != summarised.c.id, Value.number.is_not(None), is_current())
         .where((Series.area != "") | Series.place.in_(places))
-        # The concatenation keeps the databases from the index of peers, through which they would read every area.
-        .where(Series.dimension_key + "" == own.c.dimension_key, Series.period_kind == own.c.period_kind)
+        # The concatenation stops the databases from using `ix_data_series_peers`, which would read every area.
+        .where(Series.dimension_key + "" == summarised.c.dimension_key, Series.period_kind == summarised.c.period_kind)
     )
-    found: dict[int, dict[str, Figure]] = defaultdict(dict)
+    figures: dict[int, dict[str, Figure]] = defaultdict(dict)
     for series_id, area, place, *columns in session.execute(query).all():
-        found[series_id][area or place] = Figure._make(columns)
-    return found
+        figures[series_id][area or place] = Figure._make(columns)
+    return figures

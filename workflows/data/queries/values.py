@@ -76,7 +76,7 @@ def versions(session: Session, series: Series, period: str) -> list[Figure]:
 
 def batches_of(session: Session, figures: Iterable[Figure]) -> dict[int, Batch]:
     """Return the sources of some values, and the choices and undos behind them, by ID."""
-    ids = {one for figure in figures for one in (figure.batch_id, figure.decision_id) if one is not None}
+    ids = {batch_id for figure in figures for batch_id in (figure.batch_id, figure.decision_id) if batch_id is not None}
     return {batch.id: batch for batch in session.scalars(select(Batch).where(Batch.id.in_(ids)))}
 
 

@@ -30,17 +30,25 @@ def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None 
     current = find_release(session, measure_id)
     if current and current.sha256 == preview.sha256 and not current.is_behind(measure):
         return current
-    about = preview.description
-    row = _record(uow, measure, withdrawn=False, title=about.title, body=dump(about), sha256=preview.sha256, reason="")
-    for series in dict.fromkeys(one.series for one in preview.values):
+    description = preview.description
+    row = _record(
+        uow, measure, withdrawn=False, title=description.title, body=dump(description), sha256=preview.sha256, reason=""
+    )
+    for series in dict.fromkeys(value.series for value in preview.values):
         series.release_id = row.id
         session.add(series)
-    sources = {source: index for index, source in enumerate(about.sources)}
+    sources = {source: index for index, source in enumerate(description.sources)}
     values = [
-        {"release_id": row.id, "series_id": one.series.series_id, "period": one.period, "number": one.number,
-         "status": one.status, "source": sources[one.source]}
-        for one in preview.values
-    ]  # fmt: skip
+        {
+            "release_id": row.id,
+            "series_id": value.series.series_id,
+            "period": value.period,
+            "number": value.number,
+            "status": value.status,
+            "source": sources[value.source],
+        }
+        for value in preview.values
+    ]
     session.connection().execute(insert(ReleasedValue), values)
     session.flush()
     notify(session, measure.catalogue, uow.now)
@@ -58,6 +66,7 @@ def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
 
 
 def _lock(uow: UnitOfWork, measure_id: int) -> Measure:
+    """Lock a measure's catalogue and return the measure, if the actor may edit it."""
     lock(uow.session, select(Measure.catalogue).where(Measure.id == measure_id))
     access = access_of(uow.session, uow.actor, uow.now)
     measure = readable_measure(uow.session, measure_id, access)
@@ -66,8 +75,8 @@ def _lock(uow: UnitOfWork, measure_id: int) -> Measure:
 
 
 def _record(uow: UnitOfWork, measure: Measure, **columns: object) -> Release:
-    who = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity, "recorded_at": uow.now}
-    row = Release(measure_id=measure.id, catalogue=measure.catalogue, **who, **columns)
+    audit_columns = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity, "recorded_at": uow.now}
+    row = Release(measure_id=measure.id, catalogue=measure.catalogue, **audit_columns, **columns)
     uow.session.add(row)
     uow.session.flush()
     return row

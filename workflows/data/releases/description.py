@@ -1,4 +1,4 @@
-"""What a release says about its values, and the vocabulary of Thailand's Government Data Catalog."""
+"""The metadata of a release, and the vocabulary of Thailand's Government Data Catalog."""
 
 from __future__ import annotations
 
@@ -26,8 +26,12 @@ OBJECTIVES: Final = (
     "ดัชนี/ตัวชี้วัดระดับนานาชาติ",
 )
 _FREQUENCIES: Final = {
-    "year": "ปี", "quarter": "ไตรมาส", "month": "เดือน", "day": "วัน", "never": "ไม่มีการปรับปรุงหลังจากการจัดเก็บข้อมูล",
-}  # fmt: skip
+    "year": "ปี",
+    "quarter": "ไตรมาส",
+    "month": "เดือน",
+    "day": "วัน",
+    "never": "ไม่มีการปรับปรุงหลังจากการจัดเก็บข้อมูล",
+}
 _COVERAGE: Final = {"nation": "ประเทศ", "region": "ภาค", "province": "จังหวัด", "district": "อำเภอ", "tambon": "ตำบล"}
 
 
@@ -49,7 +53,7 @@ LICENCES: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Terms:
-    """What the owner decides. Everything else is derived from the measure."""
+    """The settings that the owner chooses for a release. Everything else is derived from the measure."""
 
     notes: str
     keywords: str  # separated by commas
@@ -100,7 +104,7 @@ class Description:
     publisher: str  # the province or cluster
     maintainer: str  # the owning office
     frequency: str  # year, quarter, month, day or never
-    level: str  # of the smallest areas that have a code
+    level: str  # the level of the smallest areas that have a code
     first_day: str  # ISO dates
     last_day: str
     sources: tuple[Source, ...]
@@ -129,7 +133,7 @@ class Description:
             "objective": self.terms.objective,
             "update_frequency_unit": _FREQUENCIES[self.frequency],
             "geo_coverage": _COVERAGE.get(self.level, "อื่นๆ"),
-            "data_source": "; ".join(dict.fromkeys(one.name for one in self.sources)),
+            "data_source": "; ".join(dict.fromkeys(source.name for source in self.sources)),
             "data_format": "CSV",
             "data_category": "ข้อมูลสาธารณะ",
             "license_id": self.licence.catalog_name,

@@ -1,4 +1,4 @@
-"""Tells higher layers about a release or withdrawal, inside its transaction."""
+"""Notifies higher layers of a release or withdrawal, inside its transaction."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.core.hooks import Hook
 
 Listener = Callable[[Session, str, dt.datetime], None]
 RELEASE_LISTENER: Final = Hook[Listener]("release listener")
-"""Gets the catalogue whose public data changed."""
+"""The listener receives the code of the catalogue whose public data changed."""
 
 
 def notify(session: Session, catalogue: str, now: dt.datetime) -> None:

@@ -1,4 +1,7 @@
-"""The tables of open data, which are append-only by trigger. The public site reads no other table of the catalogue."""
+"""The tables of open data, which database triggers make append-only.
+
+The public site reads no other table of the catalogue.
+"""
 
 from __future__ import annotations
 
@@ -30,8 +33,8 @@ class Release(Base):
     withdrawn: Mapped[bool]
     title: Mapped[Txt]
     body: Mapped[Txt]  # the `Description` as JSON
-    sha256: Mapped[Txt]  # of the description, series and values
-    reason: Mapped[Txt]  # of a withdrawal; never public
+    sha256: Mapped[Txt]  # the hash of the description, series and values
+    reason: Mapped[Txt]  # why the measure was withdrawn; never public
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
@@ -42,7 +45,7 @@ class Release(Base):
         return build(parse(self.body), Description)
 
     def is_behind(self, measure: Measure) -> bool:
-        """Tell whether the measure's description or values changed after this release."""
+        """Return whether the measure's description or values changed after this release."""
         return measure.updated_at > self.recorded_at
 
 

@@ -36,19 +36,20 @@ MOST_VALUES: Final = 200_000
 _PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)
 _RATE: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|อัตรา|สัดส่วน|ต่อ.*(?:พัน|หมื่น|แสน|00)|percent|\brate\b", re.IGNORECASE)
 _PLAIN_URL: Final = re.compile(r"https?://[^\s@?#]+")  # a query or a user name may contain a key
-_LONGEST_TAG: Final = 100  # in CKAN
+_LONGEST_TAG: Final = 100  # CKAN's limit
 _LEVELS: Final[list[str]] = list(Level)
 
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """Exactly what becomes public."""
+    """The exact description and values that a release would make public."""
 
     description: Description
     values: Sequence[PublicValue]
-    left_out: int  # provisional values and estimates
+    left_out: int  # the number of provisional values and estimates that are excluded
     sha256: str
-    revealed_by: Sequence[str] = ()  # the titles of public measures of the same table that show too much
+    # the titles of public measures of the same table that reveal hidden numbers
+    revealed_by: Sequence[str] = ()
 
 
 def default_terms(session: Session, measure: Measure) -> Terms:
@@ -56,11 +57,11 @@ def default_terms(session: Session, measure: Measure) -> Terms:
     newest = select(Release).filter_by(catalogue=measure.catalogue).order_by(Release.id.desc()).limit(1)
     if last := session.scalar(newest.filter_by(measure_id=measure.id)):
         return last.description.terms
-    of_office = session.scalar(newest.join(Measure).where(Measure.owner == measure.owner))
+    office_release = session.scalar(newest.join(Measure).where(Measure.owner == measure.owner))
     return Terms(
         notes=(measure.meaning or measure.name)[:LONGEST_TEXT],
         keywords=f"{keyword_of(measure.name)}, {_area_name(session, measure.catalogue)}",
-        contact_email=of_office.description.terms.contact_email if of_office else "",
+        contact_email=office_release.description.terms.contact_email if office_release else "",
         hide_small=counts_people(measure.unit),
     )
 
@@ -71,12 +72,12 @@ def keyword_of(name: str) -> str:
 
 
 def counts_people(unit: str) -> bool:
-    """Tell whether small numbers in this unit could identify somebody."""
+    """Return whether small numbers in this unit could identify somebody."""
     return bool(_PEOPLE.fullmatch(unit))
 
 
 def was_released(session: Session, measure: Measure) -> bool:
-    """Tell whether a measure has ever been public."""
+    """Return whether a measure has ever been public."""
     return session.scalar(select(Release.id).filter_by(measure_id=measure.id).limit(1)) is not None
 
 
@@ -95,23 +96,23 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
     rows = session.execute(_current(measure).order_by(Value.series_id, Value.period).limit(MOST_VALUES + 1)).all()
     if len(rows) > MOST_VALUES:
         raise ReleaseTooLarge(most=MOST_VALUES)
-    series = {one.id: one for one in session.scalars(select(Series).filter_by(measure_id=measure.id))}
-    _refuse_individuals(name or measure.name, [series[key] for key in {row.series_id for row in rows}])
+    series_by_id = {series.id: series for series in session.scalars(select(Series).filter_by(measure_id=measure.id))}
+    _refuse_individuals(name or measure.name, [series_by_id[key] for key in {row.series_id for row in rows}])
     # Values that are left out are protected too, because a released total may include them.
     hidden_by_measure = _hidden(session, measure, hide_small=terms.hide_small)
     hidden = hidden_by_measure.pop(measure.id, set())
     texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
     texts += {row.source for row in rows} | {
-        it for one in series.values() for it in (one.place, *one.dimensions.values())
+        label for series in series_by_id.values() for label in (series.place, *series.dimensions.values())
     }
     names = _staff_names(session, texts)
-    labels = replace(PUBLIC_OUTPUT, known_names=names)
-    prose = replace(labels, mistyped=True)
-    copies = _copies(session, measure, series.values(), labels)
+    label_profile = replace(PUBLIC_OUTPUT, known_names=names)
+    prose_profile = replace(label_profile, mistyped=True)
+    copies = _copies(session, measure, series_by_id.values(), label_profile)
 
     @cache
     def source(name: str, url: str) -> Source:
-        stated = prose.mask(name or terms.default_source)
+        stated = prose_profile.mask(name or terms.default_source)
         return Source(stated or "ไม่ระบุ", url if _PLAIN_URL.fullmatch(url) else "")
 
     values = []
@@ -120,53 +121,54 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
             status = row.missing if row.number is None else row.status
             number, status = (None, HIDDEN) if (row.series_id, row.period) in hidden else (row.number, status)
             values.append(PublicValue(copies[row.series_id], row.period, number, status, source(row.source, row.url)))
-    if measure.archived_at or all(one.number is None for one in values):
+    if measure.archived_at or all(value.number is None for value in values):
         raise NothingToRelease
-    values.sort(key=lambda one: one.series.position)
-    periods = {(one.period, one.series.period_kind) for one in values}
-    levels = {series[one.series_id].level for one in {one.series for one in values}} - {Level.PLACE}
+    values.sort(key=lambda value: value.series.position)
+    periods = {(value.period, value.series.period_kind) for value in values}
+    levels = {series_by_id[value.series_id].level for value in {value.series for value in values}} - {Level.PLACE}
     office = _area_name(session, measure.owner)
     description = Description(
-        terms=replace(terms, notes=prose.mask(terms.notes), keywords=labels.mask(terms.keywords)),
-        name=labels.mask(name or measure.name),
-        unit=labels.mask(unit or measure.unit),
-        method=prose.mask(measure.method),
+        terms=replace(terms, notes=prose_profile.mask(terms.notes), keywords=label_profile.mask(terms.keywords)),
+        name=label_profile.mask(name or measure.name),
+        unit=label_profile.mask(unit or measure.unit),
+        method=prose_profile.mask(measure.method),
         invented=measure.invented,
         publisher=_area_name(session, measure.catalogue),
         maintainer=f"สำนักงาน{office}" if measure.owner in provinces() else office,
         frequency="never" if measure.discontinued else measure.period_kind.removeprefix("fiscal_"),
         level=max(levels, key=_LEVELS.index, default=Level.PLACE.value),
-        first_day=min(first_day(*one) for one in periods).isoformat(),
-        last_day=max(last_day(*one) for one in periods).isoformat(),
-        sources=tuple(dict.fromkeys(one.source for one in values)),
+        first_day=min(first_day(*period) for period in periods).isoformat(),
+        last_day=max(last_day(*period) for period in periods).isoformat(),
+        sources=tuple(dict.fromkeys(value.source for value in values)),
         values=len(values),
-        hidden=sum(one.status == HIDDEN for one in values),
+        hidden=sum(value.status == HIDDEN for value in values),
     )
     revealed_by = _revealing_releases(session, hidden_by_measure) if hidden else []
     return Preview(description, values, len(rows) - len(values), _hash(description, values), revealed_by)
 
 
 def _current(measure: Measure) -> Select[*tuple[Any, ...]]:
-    wanted = select(Value.series_id, Value.period, Value.number, Value.missing, Value.status, Batch.source, Batch.url)
-    wanted = wanted.join(Series, Series.id == Value.series_id).join(Batch, Batch.id == Value.batch_id)
-    return wanted.where(Series.measure_id == measure.id, is_current())
+    query = select(Value.series_id, Value.period, Value.number, Value.missing, Value.status, Batch.source, Batch.url)
+    query = query.join(Series, Series.id == Value.series_id).join(Batch, Batch.id == Value.batch_id)
+    return query.where(Series.measure_id == measure.id, is_current())
 
 
-def _refuse_individuals(name: str, series: Iterable[Series]) -> None:
+def _refuse_individuals(name: str, all_series: Iterable[Series]) -> None:
+    """Raise `RowsAreIndividuals` if the measure's name or its labels identify single people."""
     labels = defaultdict(set)
-    for one in series:
-        labels[""].add(one.place)
-        for heading, label in one.dimensions.items():
+    for series in all_series:
+        labels[""].add(series.place)
+        for heading, label in series.dimensions.items():
             labels[heading].add(label)
-    if PUBLIC_OUTPUT.mask(name) == NO_NAME or any(are_individuals(*one) for one in labels.items()):
+    if PUBLIC_OUTPUT.mask(name) == NO_NAME or any(are_individuals(*column) for column in labels.items()):
         raise RowsAreIndividuals
 
 
 def _siblings(session: Session, measure: Measure) -> Sequence[Measure]:
     """Return the other measures that came from the same file or answer, which are the other columns of its table."""
-    own = select(Value.batch_id).join(Series, Series.id == Value.series_id).where(Series.measure_id == measure.id)
-    origins = select(Batch.channel, Batch.reference).where(Batch.id.in_(own), Batch.reference != "")
-    same_origin = Batch.id.in_(own) | tuple_(Batch.channel, Batch.reference).in_(origins)
+    batch_ids = select(Value.batch_id).join(Series, Series.id == Value.series_id).where(Series.measure_id == measure.id)
+    origins = select(Batch.channel, Batch.reference).where(Batch.id.in_(batch_ids), Batch.reference != "")
+    same_origin = Batch.id.in_(batch_ids) | tuple_(Batch.channel, Batch.reference).in_(origins)
     batches = select(Batch.id).where(Batch.catalogue == measure.catalogue, same_origin)
     measures = select(Series.measure_id).join(Value, Series.id == Value.series_id).where(Value.batch_id.in_(batches))
     return session.scalars(select(Measure).where(Measure.id.in_(measures), Measure.id != measure.id)).all()
@@ -178,13 +180,13 @@ def _hidden(session: Session, measure: Measure, *, hide_small: bool) -> dict[int
     is_rate = not hide_small and not counts_people(measure.unit) and _RATE.search(f"{measure.name} {measure.unit}")
     protected = {measure.id} if hide_small else set()
     counts = set() if is_rate else {measure.id}
-    for one in siblings:
-        is_count = counts_people(one.unit) or (one.unit == measure.unit and not is_rate)
-        release = find_release(session, one.id)
+    for sibling in siblings:
+        is_count = counts_people(sibling.unit) or (sibling.unit == measure.unit and not is_rate)
+        release = find_release(session, sibling.id)
         if (is_count and (hide_small or is_rate)) or (release and release.description.terms.hide_small):
-            protected.add(one.id)
-        if is_count or one.id in protected:
-            counts.add(one.id)
+            protected.add(sibling.id)
+        if is_count or sibling.id in protected:
+            counts.add(sibling.id)
     if not hide_small and not _has_small_count(session, protected):
         return {}
     keys, cells = _cells(session, counts if _has_small_count(session, protected) else {measure.id})
@@ -200,20 +202,27 @@ def _hidden(session: Session, measure: Measure, *, hide_small: bool) -> dict[int
 
 def _has_small_count(session: Session, measure_ids: Collection[int]) -> bool:
     small = Value.number.in_([Decimal(count) for count in range(1, THRESHOLD)])
-    wanted = select(Series.id).join(Value, Series.id == Value.series_id).where(Series.measure_id.in_(measure_ids))
-    return bool(measure_ids) and session.scalar(wanted.where(small, is_current()).limit(1)) is not None
+    query = select(Series.id).join(Value, Series.id == Value.series_id).where(Series.measure_id.in_(measure_ids))
+    return bool(measure_ids) and session.scalar(query.where(small, is_current()).limit(1)) is not None
 
 
 def _cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tuple[int, str]], list[Cell]]:
     """Return the series and period of each current number of some measures, and its cell."""
     of_measures = Series.measure_id.in_(measure_ids)
     places = {
-        one.id: (one.period_kind, one.area + text_key(one.place), _parents(one), one.level, _pairs(one), one.is_total)
-        for one in session.scalars(select(Series).where(of_measures))
+        series.id: (
+            series.period_kind,
+            series.area + text_key(series.place),
+            _parents(series),
+            series.level,
+            _pairs(series),
+            series.is_total,
+        )
+        for series in session.scalars(select(Series).where(of_measures))
     }
-    wanted = select(Value.series_id, Value.period, Value.number, Series.measure_id)
-    wanted = wanted.join(Series, Series.id == Value.series_id).where(of_measures, is_current())
-    rows = session.execute(wanted.where(Value.number.is_not(None)).order_by(Value.series_id, Value.period)).all()
+    query = select(Value.series_id, Value.period, Value.number, Series.measure_id)
+    query = query.join(Series, Series.id == Value.series_id).where(of_measures, is_current())
+    rows = session.execute(query.where(Value.number.is_not(None)).order_by(Value.series_id, Value.period)).all()
     cells = [Cell(row.number, row.period, *places[row.series_id], row.measure_id) for row in rows]
     return [(row.series_id, row.period) for row in rows], cells
 
@@ -223,8 +232,8 @@ def _revealing_releases(session: Session, hidden: Mapping[int, Collection[tuple[
     titles = []
     for measure_id, keys in sorted(hidden.items()):
         if release := find_release(session, measure_id):
-            shown = (one for one in released_values(session, release) if one.number is not None)
-            if {(one.series.series_id, one.period) for one in shown}.intersection(keys):
+            public_values = (value for value in released_values(session, release) if value.number is not None)
+            if {(value.series.series_id, value.period) for value in public_values}.intersection(keys):
                 titles.append(release.title)
     return titles
 
@@ -234,29 +243,35 @@ def _pairs(series: Series) -> frozenset[tuple[str, str]]:
 
 
 def _parents(series: Series) -> tuple[str, ...]:
+    """Return the codes of the areas that contain the area of a series."""
     code = series.area or series.within
     local = [code, code[:DISTRICT]] if code.isdecimal() else []
     unit = f"TH-{code[:PROVINCE]}" if local else code
     around = [*local, unit, cluster_of(unit), *reversed(areas_or_nation(unit))]
-    return tuple(one for one in dict.fromkeys(around) if one and one != series.area)
+    return tuple(area for area in dict.fromkeys(around) if area and area != series.area)
 
 
-def _copies(session: Session, measure: Measure, series: Iterable[Series], labels: Profile) -> dict[int, ReleasedSeries]:
+def _copies(
+    session: Session, measure: Measure, all_series: Iterable[Series], label_profile: Profile
+) -> dict[int, ReleasedSeries]:
+    """Return an unsaved public copy of each series by id, with personal data masked."""
     order = series_order(measure.catalogue, measure.period_kind)
-    copies, mask, name_of = {}, cache(labels.mask), cache(lambda code: _area_name(session, code))
-    for position, one in enumerate(sorted(series, key=order)):
-        area = mask(one.place) or name_of(one.area)
-        dimensions = {mask(name): mask(value) for name, value in one.dimensions.items()}
-        copies[one.id] = ReleasedSeries(
-            series_id=one.id,
+    copies, mask, name_of = {}, cache(label_profile.mask), cache(lambda code: _area_name(session, code))
+    for position, series in enumerate(sorted(all_series, key=order)):
+        area = mask(series.place) or name_of(series.area)
+        dimensions = {mask(name): mask(value) for name, value in series.dimensions.items()}
+        copies[series.id] = ReleasedSeries(
+            series_id=series.id,
             position=position,
-            area=one.area,
+            area=series.area,
             area_name=area,
             dimensions=dimensions,
             label=" · ".join(filter(None, (area, dimensions_label(dimensions)))),
-            period_kind=one.period_kind,
-            is_total=one.is_total,
-            breaks={its.on.isoformat(): str(its.cause) for its in breaks_of(measure, one)},
+            period_kind=series.period_kind,
+            is_total=series.is_total,
+            breaks={
+                series_break.on.isoformat(): str(series_break.cause) for series_break in breaks_of(measure, series)
+            },
         )
     return copies
 
@@ -272,8 +287,8 @@ def _staff_names(session: Session, texts: Iterable[str]) -> re.Pattern[str] | No
     """Return a pattern for the full names of the staff whom these texts mention, with or without a title."""
     text = "".join("|".join(texts).split())
     names = (split_title(name.partition("(")[0])[1].split() for name in session.scalars(select(Person.name)))
-    found = [r"\s*".join(map(re.escape, words)) for words in names if len(words) > 1 and "".join(words) in text]
-    return re.compile("|".join(sorted(found, reverse=True))) if found else None
+    patterns = [r"\s*".join(map(re.escape, words)) for words in names if len(words) > 1 and "".join(words) in text]
+    return re.compile("|".join(sorted(patterns, reverse=True))) if patterns else None
 
 
 def _hash(description: Description, values: Iterable[PublicValue]) -> str:

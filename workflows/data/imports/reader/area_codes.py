@@ -27,10 +27,10 @@ _MOSTLY: Final = 0.9
 
 @dataclass(frozen=True, slots=True)
 class CodeEvidence:
-    """What the rows of a table say about one column of numbers."""
+    """The evidence on whether a column of numbers holds official area codes."""
 
     is_official: bool
-    """Nearly all numbers are the codes of areas."""
+    """Whether nearly all numbers are official area codes."""
     names: int | None = None
     """The column that names the areas of the same level."""
     agreeing: int = 0
@@ -54,38 +54,41 @@ def code_evidence(
     if not levels:
         return CodeEvidence(is_official=not areas)
     is_official = levels.total() >= _MOSTLY * len(areas)
-    level = max(levels, key=lambda one: (levels[one], _rank(one)))
-    around = [at for at, own in name_levels.items() if _rank(own) <= _rank(level)]
-    if not around:
+    level = max(levels, key=lambda candidate: (levels[candidate], _rank(candidate)))
+    name_columns = [position for position, name_level in name_levels.items() if _rank(name_level) <= _rank(level)]
+    if not name_columns:
         return CodeEvidence(is_official)
-    names = max(around, key=lambda at: _rank(name_levels[at]))
+    name_column = max(name_columns, key=lambda position: _rank(name_levels[position]))
     agreeing, conflicts = 0, []
-    for cell, name in dict.fromkeys((row[column], row[names]) for row in rows if max(column, names) < len(row)):
+    for cell, name in dict.fromkeys(
+        (row[column], row[name_column]) for row in rows if max(column, name_column) < len(row)
+    ):
         if cell not in areas or not areas[cell].area or says_nothing(name):
             continue
-        named = _named(shown(name), name_levels[names], areas[cell], provinces)
+        named = _named(shown(name), name_levels[name_column], areas[cell], provinces)
         if not named.is_certain or not named.area:
             continue
         if _contains(named.area, areas[cell]):
             agreeing += 1
         elif named.level is not Level.REGION or not agreeing:  # Publishers divide the regions in their own ways.
             conflicts.append((areas[cell].area or "", shown(name)))
-    if name_levels[names] is Level.REGION and agreeing > len(conflicts):
+    if name_levels[name_column] is Level.REGION and agreeing > len(conflicts):
         conflicts = []
-    return CodeEvidence(is_official, names if name_levels[names] is level else None, agreeing, conflicts)
+    return CodeEvidence(is_official, name_column if name_levels[name_column] is level else None, agreeing, conflicts)
 
 
 def _named(name: str, level: Level, coded: Location, provinces: tuple[str, ...]) -> Location:
     """Look a name up near its code first, because districts and tambons share names."""
     if level is Level.REGION:
         return locate_region(name)
-    levels = tuple(dict.fromkeys(_DIGITS.get(one or level, PROVINCE) for one in (level, coded.level)))
+    levels = tuple(dict.fromkeys(_DIGITS.get(candidate or level, PROVINCE) for candidate in (level, coded.level)))
     near = locate(name, levels, (coded.province or "",), coded.district)
     named = near if near.is_certain else locate(name, levels, provinces)
     return province_in(name) if level is Level.PROVINCE and not named.area else named
 
 
 def _contains(area: str, coded: Location) -> bool:
+    """Return whether an area is or contains the location that a code identifies."""
     return area in (coded.area, coded.district, coded.province) or coded.province in members_of(area)
 
 

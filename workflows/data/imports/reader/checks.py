@@ -29,10 +29,10 @@ _RATE: Final = re.compile(
     r"|(?<![a-z])(?:rate|ratio|mean|per|rank)(?![a-z])",
     re.IGNORECASE,
 )
-_SMALL_ERROR: Final = Decimal("0.01")  # of the total
+_SMALL_ERROR: Final = Decimal("0.01")  # a share of the total
 _ROUNDING: Final = Decimal("0.001")
 _FAR_FROM_ZERO: Final = 100
-_FEWEST_YEARS: Final = 4  # that show a pattern
+_FEWEST_YEARS: Final = 4
 _LARGE_ERROR: Final = Decimal("0.1")
 
 _Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
@@ -41,8 +41,8 @@ _Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
 
 def is_additive(line: IndicatorLine) -> bool:
     """Return whether the name and unit of a series allow its values to be added."""
-    words = " ".join([line.label, *line.dimensions.values()]) if line.label else line.measure
-    return _is_additive(words, line.unit)
+    name = " ".join([line.label, *line.dimensions.values()]) if line.label else line.measure
+    return _is_additive(name, line.unit)
 
 
 @lru_cache(maxsize=4_096)
@@ -51,12 +51,12 @@ def _is_additive(measure: str | None, unit: str | None) -> bool:
 
 
 def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[Finding]:
-    """Record the totals as checks, and return what is odd about single values."""
+    """Record the totals as checks, and return findings for jumps, suspect zeros and wrong totals."""
     findings: list[Finding] = []
     jumped: set[Figure] = set()
-    for line in (one for one in lines if one.frequency is Frequency.YEAR and len(one.figures) > 1):
+    for line in (line for line in lines if line.frequency is Frequency.YEAR and len(line.figures) > 1):
         figures = line.in_order()  # Months and quarters are seasonal, so only years are compared.
-        for index in jumps({index: one.value for index, one in enumerate(figures)}):
+        for index in jumps({index: figure.value for index, figure in enumerate(figures)}):
             jumped.add(figures[index])
             findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
         findings += _suspect_zeros(figures)
@@ -72,23 +72,26 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
 
 def _suspect_zeros(figures: Sequence[Figure]) -> Iterator[Finding]:
     """Report zeros before or after large values: publishers write them for years without data."""
-    for run in (figures, figures[::-1]):
-        zeros = list(takewhile(lambda one: one.value == 0, run))
-        others = [abs(one.value) for one in run if one.value] if zeros else []
+    for ordered in (figures, figures[::-1]):
+        zeros = list(takewhile(lambda figure: figure.value == 0, ordered))
+        others = [abs(figure.value) for figure in ordered if figure.value] if zeros else []
         if len(others) > 1 and len(zeros) + len(others) >= _FEWEST_YEARS and min(others) >= _FAR_FROM_ZERO:
             yield _finding(Code.SUSPECT_ZERO, zeros[0], Decimal(len(zeros)))
 
 
 def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Interpreter) -> Iterator[Finding]:
-    """Report each wrong total. It fails a check if most totals are off, or if the only row of totals is far off."""
+    """Yield a finding for each total that differs from the sum of its parts.
+
+    A failed check is recorded only if most totals are wrong, or if the only row of totals is far off.
+    """
     agreeing: list[Check] = []
     far_off: list[Check] = []
     rows: list[Place] = []
     for line, total, parts in sums:
-        values = [one.value for one in parts if one.value is not None and one not in jumped]
+        values = [part.value for part in parts if part.value is not None and part not in jumped]
         if total.value is None or len(values) < max(len(parts), 2):
             continue
-        finest = Decimal(1).scaleb(min(0, *(int(one.normalize().as_tuple().exponent) for one in values)))
+        finest = Decimal(1).scaleb(min(0, *(int(value.normalize().as_tuple().exponent) for value in values)))
         source = CellRef(total.at.sheet, total.at.row, total.column)
         check = Check(
             kind=CheckKind.SUM,
@@ -106,10 +109,10 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
             continue  # a mean, or a larger area of which the table lists only some parts
         else:
             far_off += [replace(check, is_partial=False)] if is_far else []
-            found = _finding(Code.TOTAL_MISMATCH, total, difference)
-            yield replace(found, stated=format_trimmed(check.stated), summed=format_trimmed(check.read))
+            finding = _finding(Code.TOTAL_MISMATCH, total, difference)
+            yield replace(finding, stated=format_trimmed(check.stated), summed=format_trimmed(check.read))
         rows.append(total.at)
-    is_large = any(abs(one.stated - one.read) > _LARGE_ERROR * abs(one.stated) for one in far_off)
+    is_large = any(abs(check.stated - check.read) > _LARGE_ERROR * abs(check.stated) for check in far_off)
     is_misread = 2 * len(far_off) > len(rows) or (is_large and len(set(rows)) == 1)
     interpreter.checks += [*agreeing, *(far_off if is_misread else ())]
 
@@ -121,12 +124,14 @@ def _parent(location: Location) -> str | None:
 
 
 def _with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Pair each figure of a total with its parts for that period, preferring parts on the same sheet."""
     for period, figure in total.figures.items():
-        figures = [one.figures[period] for one in parts if period in one.figures]
-        yield total, figure, [one for one in figures if one.at.sheet == figure.at.sheet] or figures
+        figures = [part.figures[period] for part in parts if period in part.figures]
+        yield total, figure, [part for part in figures if part.at.sheet == figure.at.sheet] or figures
 
 
 def _over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Yield each figure of an area with the figures of the areas directly below it."""
     parts: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     unclear = set()  # measures with rows that may or may not be part of a total
     for line in lines:
@@ -139,6 +144,7 @@ def _over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
 
 
 def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Yield the total of each dimension with the figures for the dimension's other values."""
     groups: defaultdict[object, tuple[list[IndicatorLine], list[IndicatorLine]]] = defaultdict(lambda: ([], []))
     for line in lines:
         for dimension, text in line.dimensions.items():
@@ -156,16 +162,16 @@ def _over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     for line in lines:
         groups[line.at.sheet, line.unit, line.location, line.frequency].append(line)
     for group in groups.values():
-        parts = [one for one in group if not one.is_total and not one.dimensions]
-        if len(parts) == len(group) - 1 and len({one.at for one in group}) == len(group):
-            for total in (one for one in (group[0], group[-1]) if one.is_total):
+        parts = [line for line in group if not line.is_total and not line.dimensions]
+        if len(parts) == len(group) - 1 and len({line.at for line in group}) == len(group):
+            for total in (line for line in (group[0], group[-1]) if line.is_total):
                 yield from filter(_is_flat, _with_parts(total, parts))
 
 
 def _is_flat(stated: _Sum) -> bool:
     """Return False if the parts exceed their total because they include subtotals or further breakdowns."""
     _line, total, parts = stated
-    values = [one.value for one in parts if one.value]
+    values = [part.value for part in parts if part.value]
     sums = list(accumulate(values, initial=Decimal(0)))
     if total.value is None or sums[-1] <= total.value * (1 + _SMALL_ERROR):
         return True
@@ -183,12 +189,13 @@ def _is_flat(stated: _Sum) -> bool:
 
 
 def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Yield each yearly figure with the figures of its months, and again with those of its quarters."""
     parts: defaultdict[object, list[Figure]] = defaultdict(list)
-    for line in (one for one in lines if one.frequency is not Frequency.YEAR):
+    for line in (line for line in lines if line.frequency is not Frequency.YEAR):
         for period, figure in line.figures.items():
             year = period.reporting_year(is_fiscal=line.is_fiscal)
             parts[line.measure, line.unit, line.location, line.frequency, year].append(figure)
-    for line in (one for one in lines if parts and one.frequency is Frequency.YEAR):
+    for line in (line for line in lines if parts and line.frequency is Frequency.YEAR):
         for period, figure in line.figures.items():
             for frequency in (Frequency.MONTH, Frequency.QUARTER):
                 yield line, figure, parts.pop((line.measure, line.unit, line.location, frequency, period.year), [])

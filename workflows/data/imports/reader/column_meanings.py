@@ -47,7 +47,7 @@ from workflows.imports.readers.values.amounts import read_number, says_nothing
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _SAMPLE: Final = 60  # different cells by which a column is recognized
-_SMALLEST_CODE: Final = 1_000  # of a local government
+_SMALLEST_CODE: Final = 1_000
 _MOST_REGIONS: Final = 20
 _LEVELS: Final = {
     REGION: Level.REGION,
@@ -63,13 +63,14 @@ _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ�
 _CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
 _OF_LAND: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
+# A land area in the Thai units rai, ngan and square wa, such as 12-3-45.
 _RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
 _SCORED: Final = re.compile("ด้าน|หมวด|ประเด็น|หน่วยงาน")
 _FEW_MORE: Final = 1.02  # Real tables repeat a few rows.
-_LONG_NOTE: Final = 40  # letters
+_LONG_NOTE: Final = 40  # characters
 _OF_ORDER: Final = re.compile(r"ลำดับ(?:ที่|ความสำคัญ)?|(?:เลข)?ที่|no|id")
 _KEYS: Final = (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
-"""The fields that tell rows apart."""
+"""The fields that distinguish one row from another."""
 _OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
@@ -80,134 +81,177 @@ class ColumnMeanings:
         self._provinces, self._titles = provinces, [text for text in table.above if not is_note([text])]
         self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
-        for column in (one for one in table.columns if (one.field or "").startswith(OF_YEAR)):
+        for column in (column for column in table.columns if (column.field or "").startswith(OF_YEAR)):
             after = headed.get(column.at + 1, Column(column.at + 1, "", None))
             if not after.heading and not after.is_chosen and self._alternates(after.at):
                 headed[after.at] = replace(column, at=after.at)  # A CSV file does not keep merged headings.
-        visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
-        self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
-        self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
+        visible = (
+            position for position in range(max(headed, default=-1) + 1) if position not in table.sheet.hidden_columns
+        )
+        self.columns = {position: headed.get(position, Column(position, "", None)) for position in visible}
+        self.samples = {position: self.texts(position, _SAMPLE) for position in self.columns}
         self.classes: list[int] = []
-        """The columns whose labels classify the measure of the title, and name their series without it."""
+        """The columns whose labels are categories of the title's measure, and can name a series alone."""
         self.doubtful_labels: list[int] = []
         """The columns that are read as labels, but may hold footnotes."""
         self.codes: dict[int, CodeEvidence] = {}
         """The columns of area codes, whether or not they are used."""
 
-    def texts(self, at: int, limit: int | None = None) -> list[str]:
+    def texts(self, position: int, limit: int | None = None) -> list[str]:
         """Return the different texts of a column, in the order of the rows."""
-        cells = list(dict.fromkeys(row[at] for row in self._rows if at < len(row)))[:limit]
+        cells = list(dict.fromkeys(row[position] for row in self._rows if position < len(row)))[:limit]
         return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
 
     @property
     def label_headings(self) -> set[str]:
         """The header cells above the columns of text."""
-        return {level for at, column in self.columns.items() if not self._has_numbers(at) for level in column.levels}
+        return {
+            level
+            for position, column in self.columns.items()
+            if not self._has_numbers(position)
+            for level in column.levels
+        }
 
     def count_totals(self, columns: Sequence[int]) -> int:
         """Count the cells of some columns that label a total."""
-        return sum(bool(TOTAL.fullmatch(shown(row[at]))) for row in self._rows for at in columns if at < len(row))
+        return sum(
+            bool(TOTAL.fullmatch(shown(row[position])))
+            for row in self._rows
+            for position in columns
+            if position < len(row)
+        )
 
-    def nested(self, at: int) -> set[str]:
+    def nested(self, position: int) -> set[str]:
         """Return the labels that recur below different rows, such as the same occupations below each sex."""
-        counts = Counter(canonical(shown(row[at])) for row in self._rows if at < len(row) and row[at])
+        counts = Counter(canonical(shown(row[position])) for row in self._rows if position < len(row) and row[position])
         repeated = {text for text, count in counts.items() if count > 1}
         return repeated if len(repeated) > 1 and next(iter(counts)) not in repeated else set()
 
-    def is_english(self, at: int) -> bool:
+    def is_english(self, position: int) -> bool:
         """Return whether most cells of a column have no Thai text."""
-        return self._most(at, str.isascii)
+        return self._most(position, str.isascii)
 
-    def is_offset(self, at: int) -> bool:
+    def is_offset(self, position: int) -> bool:
         """Return whether a column is the one before it minus a constant, such as a target."""
-        pairs = {(read_number(row[at - 1]), read_number(row[at])) for row in self._rows[:_SAMPLE] if at < len(row)}
+        pairs = {
+            (read_number(row[position - 1]), read_number(row[position]))
+            for row in self._rows[:_SAMPLE]
+            if position < len(row)
+        }
         differences = [round(float(left - right), 4) for left, right in pairs if left and right]
         return bool(differences[2:]) and len(set(differences)) == 1
 
-    def is_indented(self, at: int) -> bool:
+    def is_indented(self, position: int) -> bool:
         """Return whether a column holds the indented labels of the one before it: no row fills both."""
-        if at - 1 not in self.columns or self.columns[at].heading not in ("", self.columns[at - 1].heading):
+        if position - 1 not in self.columns or self.columns[position].heading not in (
+            "",
+            self.columns[position - 1].heading,
+        ):
             return False
-        return not self._has_numbers(at) and not any(len(row) > at and row[at] and row[at - 1] for row in self._rows)
+        return not self._has_numbers(position) and not any(
+            len(row) > position and row[position] and row[position - 1] for row in self._rows
+        )
 
     def propose(self, headings: Mapping[int, Figures]) -> dict[int, str]:
         """Return a field for each column."""
         fields: dict[int, str] = {}
-        for at, column in self.columns.items():
-            fields[at] = self._by_heading(column, headings[at], fields) or self._by_cells(column, fields)
-            if fields.get(at - 1) in OF_AREAS and self.is_indented(at):
-                fields[at] = PLACE
-            elif fields[at] == VALUE and not any(headings[at].period) and self._is_empty(at):
-                fields[at] = IGNORE
+        for position, column in self.columns.items():
+            fields[position] = self._by_heading(column, headings[position], fields) or self._by_cells(column, fields)
+            if fields.get(position - 1) in OF_AREAS and self.is_indented(position):
+                fields[position] = PLACE
+            elif fields[position] == VALUE and not any(headings[position].period) and self._is_empty(position):
+                fields[position] = IGNORE
         self._check_codes(fields)
         self._find_notes(fields)
         self._add_separating_columns(fields, headings)
-        values = [headings[at] for at, field in fields.items() if field == VALUE]
-        if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
-            unknown = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
-            names = [at for at in unknown if not self._has_numbers(at) and not self._level(at)]
-            if (first := next((at for at in names if self._names_measures(at)), None)) is not None:
+        values = [headings[position] for position, field in fields.items() if field == VALUE]
+        if MEASURE not in fields.values() and not all(heading.measure != heading.part for heading in values):
+            unknown = (
+                position
+                for position, field in fields.items()
+                if field == DIMENSION and self.columns[position].field is None
+            )
+            names = [position for position in unknown if not self._has_numbers(position) and not self._level(position)]
+            if (first := next((position for position in names if self._names_measures(position)), None)) is not None:
                 fields[first] = MEASURE
-            elif any(one.field for one in self.columns.values()):
+            elif any(column.field for column in self.columns.values()):
                 self.classes = names
-        if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
-            fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
+        if (
+            any(heading.period.year for heading in values) and YEAR not in fields.values()
+        ):  # sums and means of the years
+            fields |= {
+                position: IGNORE
+                for position, field in fields.items()
+                if field == VALUE and not headings[position].period.year
+            }
         return fields
 
-    def _names_measures(self, at: int) -> bool:
+    def _names_measures(self, position: int) -> bool:
         """Return whether a column of labels names measures, and not just the classes of the one in the title."""
-        is_mixed = any(split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self.samples[at])
+        is_mixed = any(
+            split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self.samples[position]
+        )
         return is_mixed or not any(map(_BROKEN_DOWN.search, self._titles))
 
-    def _alternates(self, at: int) -> bool:
+    def _alternates(self, position: int) -> bool:
         """Return whether a column has numbers, and only in rows where the column before it is empty."""
-        rows = [row for row in self._rows if at < len(row) and read_number(row[at]) is not None]
-        return bool(rows) and all(row[at - 1] is None for row in rows)
+        rows = [row for row in self._rows if position < len(row) and read_number(row[position]) is not None]
+        return bool(rows) and all(row[position - 1] is None for row in rows)
 
-    def _is_empty(self, at: int) -> bool:
-        return not any(at < len(row) and shown(row[at]).strip() for row in self._rows)
+    def _is_empty(self, position: int) -> bool:
+        return not any(position < len(row) and shown(row[position]).strip() for row in self._rows)
 
-    def _most(self, at: int, fits: Callable[[str], object]) -> bool:
-        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text)]
-        return 2 * sum(bool(fits(text)) for text in texts) > len(texts)
+    def _most(self, position: int, predicate: Callable[[str], object]) -> bool:
+        """Return whether more than half of a column's sampled texts match, ignoring labels of totals."""
+        texts = [text for text in self.samples[position] if not TOTAL.fullmatch(text)]
+        return 2 * sum(bool(predicate(text)) for text in texts) > len(texts)
 
-    def _has_numbers(self, at: int) -> bool:
-        if _OF_LAND.search(self.columns[at].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[at])):
+    def _has_numbers(self, position: int) -> bool:
+        """Return whether a column is mainly numeric. An empty column counts as numeric."""
+        if _OF_LAND.search(self.columns[position].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[position])):
             return True  # They are reported as unreadable values, and must not become labels.
-        if self.samples[at] and all(map(GRAND_TOTAL.fullmatch, self.samples[at])):
+        if self.samples[position] and all(map(GRAND_TOTAL.fullmatch, self.samples[position])):
             return False
-        return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
+        return not self._most(position, lambda text: read_number(split_mark(text)[0]) is None)
 
-    def _by_heading(self, column: Column, heading: Figures, before: Mapping[int, str]) -> str | None:
+    def _by_heading(self, column: Column, heading: Figures, earlier_fields: Mapping[int, str]) -> str | None:
         """Return the field that a heading names, unless the cells below it contradict it."""
-        at, field = column.at, column.field
+        position, field = column.at, column.field
         if column.is_chosen:
             return field if field in FIELDS else VALUE if any(heading.period) and field != REMARK else IGNORE
-        if field == OTHER and self._is_rank(column, before):
+        if field == OTHER and self._is_rank(column, earlier_fields):
             return VALUE
-        if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(at)):
-            is_local = self._level(at) is Level.LOCAL_GOVERNMENT
-            return LOCAL if is_local else PLACE if at in self._name_levels else IGNORE
+        if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(position)):
+            is_local = self._level(position) is Level.LOCAL_GOVERNMENT
+            return LOCAL if is_local else PLACE if position in self._name_levels else IGNORE
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
-            return PLACE if not self._has_numbers(at) and self._level(at) else VALUE
-        has_words = field == NUMBER and self._most(at, lambda text: text[2:3].isalpha())
+            return PLACE if not self._has_numbers(position) and self._level(position) else VALUE
+        has_words = field == NUMBER and self._most(position, lambda text: text[2:3].isalpha())
         if field is None or field not in FIELDS or has_words:
             return None
-        return self._of_numbers(column, field, before) if self._has_values(at) else self._confirmed(column, field)
+        return (
+            self._of_numbers(column, field, earlier_fields)
+            if self._has_values(position)
+            else self._confirmed(column, field)
+        )
 
-    def _of_numbers(self, column: Column, field: str, before: Mapping[int, str]) -> str:
+    def _of_numbers(self, column: Column, field: str, earlier_fields: Mapping[int, str]) -> str:
         """Decide whether numbers below the heading of a label are labels, or values such as a count of districts."""
-        at = column.at
-        is_first = all(one in (IGNORE, NUMBER) for one in before.values())
-        is_leading = VALUE not in before.values() and any(self._has_values(one) for one in self.columns if one > at)
+        position = column.at
+        is_first = all(earlier_field in (IGNORE, NUMBER) for earlier_field in earlier_fields.values())
+        is_leading = VALUE not in earlier_fields.values() and any(
+            self._has_values(other) for other in self.columns if other > position
+        )
         if field == NUMBER:
-            numbers = self._numbers(at)
-            is_alone = sum(one.field == NUMBER for one in self.columns.values()) == 1
-            is_over_time = numbers[:1] != [Decimal(1)] and any(one in OF_PERIODS for one in before.values())
+            numbers = self._numbers(position)
+            is_alone = sum(other.field == NUMBER for other in self.columns.values()) == 1
+            is_over_time = numbers[:1] != [Decimal(1)] and any(
+                earlier_field in OF_PERIODS for earlier_field in earlier_fields.values()
+            )
             if is_first or (is_leading and is_alone and numbers == sorted(numbers) and not is_over_time):
                 return NUMBER
             is_order = _OF_ORDER.fullmatch(plain_heading(column.heading))
-            return IGNORE if is_order and not self._is_rank(column, before) else VALUE
+            return IGNORE if is_order and not self._is_rank(column, earlier_fields) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
             return AREA_CODE if field in OF_AREAS and _CODE.search(column.heading) else VALUE
         if field in (*OF_AREAS, LOCAL):
@@ -216,30 +260,31 @@ class ColumnMeanings:
         if field in (MEASURE, UNIT, SOURCE):
             is_label = is_first
         elif field == YEAR and not is_leading:
-            is_label = self._most(at, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year)
+            is_label = self._most(position, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year)
         return self._confirmed(column, field) if is_label else VALUE
 
-    def _is_rank(self, column: Column, before: Mapping[int, str]) -> bool:
+    def _is_rank(self, column: Column, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether a column ranks what the labels before it name, and does not just count the rows."""
         has_heading = any(RANK.fullmatch(plain_heading(level)) for level in column.levels)
-        has_labels = any(field not in (IGNORE, NUMBER) for field in before.values())
+        has_labels = any(field not in (IGNORE, NUMBER) for field in earlier_fields.values())
         return has_heading and has_labels and self._has_values(column.at) and not self._counts_up(column.at)
 
     def _of_area_numbers(self, column: Column, field: str, *, is_leading: bool) -> str:
-        at, numbers = column.at, self._numbers(column.at)
+        """Decide whether the numbers below an area heading identify areas or are values."""
+        position, numbers = column.at, self._numbers(column.at)
         is_compared = not self._name_levels and any(map(self._is_national, self.columns.values()))
         if any(number != int(number) for number in numbers) or (is_compared and not _CODE.search(column.heading)):
             return VALUE
         if field in (REGION, LOCAL):
-            fits = all(one <= _MOST_REGIONS if field == REGION else one >= _SMALLEST_CODE for one in numbers)
+            fits = all(number <= _MOST_REGIONS if field == REGION else number >= _SMALLEST_CODE for number in numbers)
             return field if is_leading and fits else VALUE
         has_names = _LEVELS.get(field) in self._name_levels.values() or (
             field == OF_PROVINCE and self.offices is not None
         )
         if _CODE.search(column.heading) or has_names:
             return AREA_CODE
-        evidence = self._evidence(at)
-        has_level = field == PLACE or self._most(at, lambda text: of_code(text).level is _LEVELS[field])
+        evidence = self._evidence(position)
+        has_level = field == PLACE or self._most(position, lambda text: of_code(text).level is _LEVELS[field])
         if evidence.is_official and has_level and (evidence.is_confirmed or (is_leading and not evidence.conflicts)):
             return field
         return AREA_CODE if field == OF_PROVINCE and is_leading and not self._name_levels else VALUE
@@ -249,21 +294,21 @@ class ColumnMeanings:
         levels = (locate(text, (PROVINCE,), ()).level for text in column.levels)
         return Level.NATION in levels and self._has_values(column.at)
 
-    def _is_beside_names(self, at: int) -> bool:
+    def _is_beside_names(self, position: int) -> bool:
         """Return whether a column has numbers, and follows all columns that name areas."""
-        return self._has_values(at) and at > max(self._name_levels, default=at)
+        return self._has_values(position) and position > max(self._name_levels, default=position)
 
-    def _numbers(self, at: int) -> list[Decimal]:
-        return [number for text in self.samples[at] if (number := read_number(text)) is not None]
+    def _numbers(self, position: int) -> list[Decimal]:
+        return [number for text in self.samples[position] if (number := read_number(text)) is not None]
 
-    def _has_values(self, at: int) -> bool:
-        return bool(self.samples[at]) and self._has_numbers(at)
+    def _has_values(self, position: int) -> bool:
+        return bool(self.samples[position]) and self._has_numbers(position)
 
     @cached_property
     def _name_levels(self) -> dict[int, Level]:
         """The level of each column that names areas. The cells decide, and the heading only where they cannot."""
         levels: dict[int, Level] = {}
-        for column in sorted(self.columns.values(), key=lambda one: one.field not in OF_AREAS):
+        for column in sorted(self.columns.values(), key=lambda column: column.field not in OF_AREAS):
             if self._has_numbers(column.at) or column.field not in (*OF_AREAS, OTHER, None):
                 continue
             level = self._level(column.at) if column.field != OF_TAMBON else None
@@ -274,30 +319,40 @@ class ColumnMeanings:
                 levels[column.at] = level
         return levels
 
-    def _evidence(self, at: int) -> CodeEvidence:
+    def _evidence(self, position: int) -> CodeEvidence:
         levels = self._name_levels if self.offices is None else {self.offices: Level.PROVINCE}
-        return code_evidence(self._rows, at, levels, self._provinces)
+        return code_evidence(self._rows, position, levels, self._provinces)
 
     @cached_property
     def offices(self) -> int | None:
         """The column whose texts mention provinces, in a table that otherwise has only their numbers."""
         headed = (
-            at for at, one in self.columns.items() if field_of(plain_heading(one.heading)) in (OF_PROVINCE, AREA_CODE)
+            position
+            for position, column in self.columns.items()
+            if field_of(plain_heading(column.heading)) in (OF_PROVINCE, AREA_CODE)
         )
         if self._name_levels or not any(map(self._has_values, headed)):
             return None
-        texts = (at for at, one in self.columns.items() if one.field != SOURCE and not self._has_numbers(at))
-        return next((at for at in texts if self._most(at, lambda text: province_in(text).area)), None)
+        texts = (
+            position
+            for position, column in self.columns.items()
+            if column.field != SOURCE and not self._has_numbers(position)
+        )
+        return next((position for position in texts if self._most(position, lambda text: province_in(text).area)), None)
 
     def _check_codes(self, fields: dict[int, str]) -> None:
         """Use a column of codes only if no name contradicts it."""
-        has_names = any(field in (*OF_AREAS, LOCAL) and not self._has_numbers(at) for at, field in fields.items())
+        has_names = any(
+            field in (*OF_AREAS, LOCAL) and not self._has_numbers(position) for position, field in fields.items()
+        )
         has_names = has_names or self.offices is not None
-        for at, column in self.columns.items():
-            may_be_codes = column.field == OTHER and has_names and self._has_values(at) and fields[at] == IGNORE
-            if fields[at] != AREA_CODE and not may_be_codes:
+        for position, column in self.columns.items():
+            may_be_codes = (
+                column.field == OTHER and has_names and self._has_values(position) and fields[position] == IGNORE
+            )
+            if fields[position] != AREA_CODE and not may_be_codes:
                 continue
-            evidence = self._evidence(at)
+            evidence = self._evidence(position)
             if self.offices is not None:
                 evidence = replace(evidence, names=None)
             elif evidence.names is not None and fields[evidence.names] not in OF_AREAS:
@@ -305,175 +360,242 @@ class ColumnMeanings:
             if may_be_codes and not (evidence.is_confirmed and evidence.names is not None):
                 continue
             if column.is_chosen or evidence.is_official or evidence.is_confirmed or not has_names:
-                self.codes[at] = evidence
+                self.codes[position] = evidence
             if not column.is_chosen:
-                fields[at] = AREA_CODE if at in self.codes and not evidence.conflicts else IGNORE
+                fields[position] = AREA_CODE if position in self.codes and not evidence.conflicts else IGNORE
 
     def _find_notes(self, fields: dict[int, str]) -> None:
         """Find the footnotes among the columns of text that separate no rows, and the columns that may be either."""
-        for at in [at for at, field in fields.items() if field == DIMENSION and not self.columns[at].is_chosen]:
-            heading = self.columns[at].heading
-            if not heading or _CLASSIFIES.match(heading) or self.is_indented(at) or self._most(at, PART.fullmatch):
+        for position in [
+            position
+            for position, field in fields.items()
+            if field == DIMENSION and not self.columns[position].is_chosen
+        ]:
+            heading = self.columns[position].heading
+            if (
+                not heading
+                or _CLASSIFIES.match(heading)
+                or self.is_indented(position)
+                or self._most(position, PART.fullmatch)
+            ):
                 continue
-            others = [other for other, field in fields.items() if field in _KEYS and other != at]
-            if not others or not self.samples[at] or self.distinct([*others, at]) > self.distinct(others) * _FEW_MORE:
+            others = [other for other, field in fields.items() if field in _KEYS and other != position]
+            if (
+                not others
+                or not self.samples[position]
+                or self.distinct([*others, position]) > self.distinct(others) * _FEW_MORE
+            ):
                 continue
-            is_last = not any(field == VALUE for other, field in fields.items() if other > at)
-            is_long = is_last and self._most(at, lambda text: len(text) > _LONG_NOTE)
-            filled = [not says_nothing(cell) for cell in self._cells(at)]
+            is_last = not any(field == VALUE for other, field in fields.items() if other > position)
+            is_long = is_last and self._most(position, lambda text: len(text) > _LONG_NOTE)
+            filled = [not says_nothing(cell) for cell in self._cells(position)]
             is_sparse = not filled[0] and 2 * sum(filled) <= len(filled)
-            splits = self._splits_series(at, fields)
-            is_named = _OF_NOTES.search(heading) or self._most(at, _ABOUT_DATA.match)
-            if is_long or is_sparse or self._most(at, _EXPLAINS.search) or (is_named and (splits or not all(filled))):
-                is_status = any(split_mark(text)[1] and not text.startswith("*") for text in self.samples[at])
-                fields[at] = STATUS if is_status and STATUS not in fields.values() else REMARK
-            elif splits and not self.is_written_once(at, fields) and self._is_like_note(at, fields):
-                self.doubtful_labels.append(at)
+            splits = self._splits_series(position, fields)
+            is_named = _OF_NOTES.search(heading) or self._most(position, _ABOUT_DATA.match)
+            if (
+                is_long
+                or is_sparse
+                or self._most(position, _EXPLAINS.search)
+                or (is_named and (splits or not all(filled)))
+            ):
+                is_status = any(split_mark(text)[1] and not text.startswith("*") for text in self.samples[position])
+                fields[position] = STATUS if is_status and STATUS not in fields.values() else REMARK
+            elif splits and not self.is_written_once(position, fields) and self._is_like_note(position, fields):
+                self.doubtful_labels.append(position)
 
-    def _splits_series(self, at: int, fields: Mapping[int, str]) -> bool:
+    def _splits_series(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether the text of a column changes from one period to another while all other labels stay."""
-        names = _names(fields, at)
-        series = set(zip(self._filled_down(names), self._cells(at), strict=True))
+        names = _names(fields, position)
+        series = set(zip(self._filled_down(names), self._cells(position), strict=True))
         return any(field in OF_PERIODS for field in fields.values()) and len(series) > len(dict(series))
 
-    def _is_like_note(self, at: int, fields: Mapping[int, str]) -> bool:
+    def _is_like_note(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether a column has gaps that no group explains, or one text for all the rows of each period."""
-        cells = self._cells(at)
+        cells = self._cells(position)
         if any(map(says_nothing, cells)):
-            is_outer = any(other > at for other in _names(fields, at))  # Further labels continue its group.
+            is_outer = any(other > position for other in _names(fields, position))  # Further labels continue its group.
             return not is_outer or says_nothing(cells[0])
         periods = [other for other, field in fields.items() if field in OF_PERIODS]
-        return self.distinct([*periods, at]) == self.distinct(periods) and len({*cells}) < len(cells)
+        return self.distinct([*periods, position]) == self.distinct(periods) and len({*cells}) < len(cells)
 
-    def is_written_once(self, at: int, fields: Mapping[int, str]) -> bool:
+    def is_written_once(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether a column has each label only in the first row of its group."""
-        cells = self._cells(at)
+        cells = self._cells(position)
         if None not in cells or cells[0] is None or any(cell == below is not None for cell, below in pairwise(cells)):
             return False
-        keys = [other for other, field in fields.items() if field in _KEYS and other != at]
+        keys = [other for other, field in fields.items() if field in _KEYS and other != position]
         as_typed = len(set(zip(self._filled_down(keys), cells, strict=True)))
-        as_repeated = len(set(self._filled_down([*keys, at])))
+        as_repeated = len(set(self._filled_down([*keys, position])))
         if as_repeated != as_typed:
             return as_repeated > as_typed
-        names = pairwise(self._filled_down(_names(fields, at)))
+        names = pairwise(self._filled_down(_names(fields, position)))
         return all(
-            cell is not None or above == own or any(TOTAL.fullmatch(shown(label)) for label in own)
-            for cell, (above, own) in zip(cells[1:], names, strict=True)
+            cell is not None or above == labels or any(TOTAL.fullmatch(shown(label)) for label in labels)
+            for cell, (above, labels) in zip(cells[1:], names, strict=True)
         )
 
-    def _cells(self, at: int) -> list[Value]:
-        return [row[at] if at < len(row) else None for row in self._rows]
+    def _cells(self, position: int) -> list[Value]:
+        return [row[position] if position < len(row) else None for row in self._rows]
 
     def _filled_down(self, columns: Sequence[int]) -> Iterator[tuple[Value, ...]]:
         """Yield the cells of some columns for each row. An empty cell repeats the one above it."""
         last: dict[int, Value] = dict.fromkeys(columns)
         for row in self._rows:
-            last.update((at, row[at]) for at in columns if at < len(row) and row[at] is not None)
+            last.update(
+                (position, row[position]) for position in columns if position < len(row) and row[position] is not None
+            )
             yield tuple(last.values())
 
     def _confirmed(self, column: Column, field: str) -> str:
-        at = column.at
-        if not self.samples[at]:
+        """Return the field that a heading names, or another field if the cells contradict the heading."""
+        position = column.at
+        if not self.samples[position]:
             return field
-        if field == OF_PROVINCE and self._level(at) is Level.DISTRICT:
+        if field == OF_PROVINCE and self._level(position) is Level.DISTRICT:
             return PLACE
         is_dimension = False
         if field == STATUS:
-            is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
-            if is_dimension and self._is_translation(at):
+            is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[position])
+            if is_dimension and self._is_translation(position):
                 return IGNORE
         elif field == MONTH:
-            is_dimension = not self._most(at, lambda text: any(period_in_column(text, column.heading)[0]))
-        elif field == REGION:  # ภาคเกษตร
-            is_dimension = self._most(at, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)) and not self._level(at)
-        elif field == PLACE:  # ในเขตเทศบาล, นอกเขตเทศบาล
-            is_dimension = all(map(PART.fullmatch, self.samples[at])) and len(self.samples[at]) > 1
-        elif field == MEASURE and not self._has_numbers(at) and self._is_repeated(at):
+            is_dimension = not self._most(position, lambda text: any(period_in_column(text, column.heading)[0]))
+        elif field == REGION:  # ภาค also means an economic sector, as in ภาคเกษตร (agriculture).
+            is_dimension = self._most(position, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)) and not self._level(
+                position
+            )
+        elif field == PLACE:  # Labels such as ในเขตเทศบาล (municipal area) are parts, not places.
+            is_dimension = all(map(PART.fullmatch, self.samples[position])) and len(self.samples[position]) > 1
+        elif field == MEASURE and not self._has_numbers(position) and self._is_repeated(position):
             return IGNORE
         return DIMENSION if is_dimension else field
 
-    def _is_repeated(self, at: int) -> bool:
+    def _is_repeated(self, position: int) -> bool:
         """Return whether a column repeats the Thai names of the measures in English."""
-        before = (one.at for one in self.columns.values() if one.at < at and one.field == MEASURE)
-        return self.is_english(at) and any(not self.is_english(other) for other in before)
+        earlier_columns = (
+            column.at for column in self.columns.values() if column.at < position and column.field == MEASURE
+        )
+        return self.is_english(position) and any(not self.is_english(other) for other in earlier_columns)
 
-    def _is_translation(self, at: int) -> bool:
+    def _is_translation(self, position: int) -> bool:
         """Return whether a column after the values has one English text for each Thai label before them."""
-        if not self.is_english(at) or self._has_numbers(at):
+        if not self.is_english(position) or self._has_numbers(position):
             return False
-        thai = [other for other in self.columns if other < at and self.samples[other] and not self.is_english(other)]
-        if not thai or not any(self._has_numbers(other) for other in self.columns if thai[-1] < other < at):
+        thai = [
+            other for other in self.columns if other < position and self.samples[other] and not self.is_english(other)
+        ]
+        if not thai or not any(self._has_numbers(other) for other in self.columns if thai[-1] < other < position):
             return False
-        pairs = {(tuple(row[other] for other in thai), row[at]) for row in self._rows if at < len(row) and row[at]}
+        pairs = {
+            (tuple(row[other] for other in thai), row[position])
+            for row in self._rows
+            if position < len(row) and row[position]
+        }
         return len(pairs) == len(dict(pairs))
 
-    def _by_cells(self, column: Column, before: Mapping[int, str]) -> str:
-        at = column.at
-        is_leading = VALUE not in before.values()
-        if self._has_numbers(at):
-            has_years = YEAR in before.values() or any(one.field == YEAR for one in self.columns.values())
+    def _by_cells(self, column: Column, earlier_fields: Mapping[int, str]) -> str:
+        """Infer the field of a column from its cells, for a heading that names none."""
+        position = column.at
+        is_leading = VALUE not in earlier_fields.values()
+        if self._has_numbers(position):
+            has_years = YEAR in earlier_fields.values() or any(other.field == YEAR for other in self.columns.values())
             may_be_years = is_leading and not has_years and (not column.heading or _OF_YEARS.search(column.heading))
-            names = min(self._name_levels, default=at)
-            is_grouping = at < names and any(self._has_values(other) for other in self.columns if other > names)
-            is_value = column.heading and not is_grouping  # A number before the areas, such as a zone, is no value.
-            return YEAR if may_be_years and self._most(at, _is_period) else VALUE if is_value else IGNORE
-        if level := self._level(at):
+            names = min(self._name_levels, default=position)
+            is_grouping = position < names and any(self._has_values(other) for other in self.columns if other > names)
+            # A number before the areas, such as a zone, is not a value.
+            is_value = column.heading and not is_grouping
+            return YEAR if may_be_years and self._most(position, _is_period) else VALUE if is_value else IGNORE
+        if level := self._level(position):
             return (
-                LOCAL if level is Level.LOCAL_GOVERNMENT else DIMENSION if self._is_second_area(at, before) else PLACE
+                LOCAL
+                if level is Level.LOCAL_GOVERNMENT
+                else DIMENSION
+                if self._is_second_area(position, earlier_fields)
+                else PLACE
             )
-        if all(map(is_unit, self.samples[at])) and not any(one.field == UNIT for one in self.columns.values()):
+        if all(map(is_unit, self.samples[position])) and not any(
+            other.field == UNIT for other in self.columns.values()
+        ):
             return UNIT
-        is_undated_value = ROLE.fullmatch(column.heading) and self._most(at, lambda text: shared_unit([text]))
-        if is_undated_value or not (is_leading or _CLASSIFIES.match(column.heading)) or self._is_translation(at):
+        is_undated_value = ROLE.fullmatch(column.heading) and self._most(position, lambda text: shared_unit([text]))
+        if is_undated_value or not (is_leading or _CLASSIFIES.match(column.heading)) or self._is_translation(position):
             return IGNORE
-        return MONTH if self._most(at, _is_period) else DIMENSION
+        return MONTH if self._most(position, _is_period) else DIMENSION
 
-    def _is_second_area(self, at: int, before: Mapping[int, str]) -> bool:
+    def _is_second_area(self, position: int, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether the title or another column already gives the area, as with origin and destination."""
-        titled = {one.province for text in self._titles if (one := in_title(text, self._provinces)) and one.province}
-        if titled and self.columns[at].heading and self._level(at) in (*ABOVE_PROVINCE, Level.PROVINCE):
-            texts = self.texts(at)
-            if "จังหวัด" not in texts and titled.isdisjoint(locate(text, (PROVINCE,), ()).province for text in texts):
+        title_provinces = {
+            location.province
+            for text in self._titles
+            if (location := in_title(text, self._provinces)) and location.province
+        }
+        if (
+            title_provinces
+            and self.columns[position].heading
+            and self._level(position) in (*ABOVE_PROVINCE, Level.PROVINCE)
+        ):
+            texts = self.texts(position)
+            if "จังหวัด" not in texts and title_provinces.isdisjoint(
+                locate(text, (PROVINCE,), ()).province for text in texts
+            ):
                 return True
-        others = [one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at]
-        if self._level(at) is Level.NATION and len(self.samples[at]) > 1:  # countries
+        others = [
+            column.at
+            for column in self.columns.values()
+            if earlier_fields.get(column.at, column.field) in OF_AREAS and column.at != position
+        ]
+        if self._level(position) is Level.NATION and len(self.samples[position]) > 1:  # countries
             return bool(others)
-        kind = (self._level(at), self.is_english(at))
+        kind = (self._level(position), self.is_english(position))
         return any((self._level(other), self.is_english(other)) == kind for other in others)
 
-    def _level(self, at: int) -> Level | None:
+    def _level(self, position: int) -> Level | None:
         """Return the most frequent level in a column that mainly names areas."""
-        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text) and not text.isdecimal()]
-        found = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
-        levels = Counter(one.level for one in found if one.is_certain)
+        texts = [text for text in self.samples[position] if not TOTAL.fullmatch(text) and not text.isdecimal()]
+        locations = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
+        levels = Counter(location.level for location in locations if location.is_certain)
         return levels.most_common(1)[0][0] if levels and 2 * levels.total() >= len(texts) else None
 
     def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, Figures]) -> None:
         """Make a dimension of each column without which several rows would have the same labels."""
-        labels = [at for at, field in fields.items() if field in _KEYS]
-        values = [at for at, field in fields.items() if field == VALUE]
-        texts = [at for at, field in fields.items() if field in (IGNORE, SOURCE) and self.columns[at].field != REMARK]
-        codes = [at for at in values[:-1] if not any(headings[at].period) and not headings[at].location]
+        labels = [position for position, field in fields.items() if field in _KEYS]
+        values = [position for position, field in fields.items() if field == VALUE]
+        texts = [
+            position
+            for position, field in fields.items()
+            if field in (IGNORE, SOURCE) and self.columns[position].field != REMARK
+        ]
+        codes = [
+            position
+            for position in values[:-1]
+            if not any(headings[position].period) and not headings[position].location
+        ]
         count = self.distinct(labels)
-        for at in (*sorted(texts, key=self._has_numbers), *codes):
+        for position in (*sorted(texts, key=self._has_numbers), *codes):
             if count == len(self._rows):
                 break
-            if self._is_translation(at):
+            if self._is_translation(position):
                 continue
-            is_number = self._has_numbers(at)
-            is_only_value = at in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
-            is_label = is_only_value or (at in codes and self._counts_up(at))
-            if is_number and not is_label and (not labels or 2 * self.distinct([at]) > len(self._rows)):
+            is_number = self._has_numbers(position)
+            is_only_value = position in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
+            is_label = is_only_value or (position in codes and self._counts_up(position))
+            if is_number and not is_label and (not labels or 2 * self.distinct([position]) > len(self._rows)):
                 continue
-            with_it = self.distinct([*labels, at])
-            if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
-                fields[at], count = DIMENSION, with_it
-                labels.append(at)
+            count_with_column = self.distinct([*labels, position])
+            if count_with_column >= 2 * count or (
+                not is_number and 2 * (count_with_column - count) >= len(self._rows) - count
+            ):
+                fields[position], count = DIMENSION, count_with_column
+                labels.append(position)
 
-    def _counts_up(self, at: int) -> bool:
+    def _counts_up(self, position: int) -> bool:
         """Return whether a column holds consecutive numbers, such as ages or village numbers."""
-        numbers = self._numbers(at)
-        return len(numbers) > 1 and numbers[0] in (0, 1) and all(b - a == 1 for a, b in pairwise(numbers))
+        numbers = self._numbers(position)
+        return (
+            len(numbers) > 1
+            and numbers[0] in (0, 1)
+            and all(number - previous == 1 for previous, number in pairwise(numbers))
+        )
 
     def distinct(self, columns: Sequence[int]) -> int:
         """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
@@ -483,11 +605,16 @@ class ColumnMeanings:
 
 
 def _names(fields: Mapping[int, str], without: int) -> list[int]:
-    """Return the other columns that tell series apart."""
-    return [at for at, field in fields.items() if field in _KEYS and field not in OF_PERIODS and at != without]
+    """Return the columns that distinguish series, except the column `without`."""
+    return [
+        position
+        for position, field in fields.items()
+        if field in _KEYS and field not in OF_PERIODS and position != without
+    ]
 
 
 def _is_record(values: Sequence[Value]) -> bool:
+    """Return whether a row has enough cells to hold data rather than a title or a note."""
     filled = [value for value in values if value is not None]
     return bool(filled[2:]) or (len(filled) > 1 and not is_note([shown(filled[0])]))
 

@@ -51,18 +51,18 @@ _PUBLISHED: Final = (
     re.compile(r"(?:สถิติ|สังคม)แห่งชาติ|ธนาคารแห่งประเทศไทย|สศช|สภาพัฒน|\b(?:nesd[bc]|nso)\b|national stat", re.IGNORECASE),
     re.compile(r"ประมวลผลโดย|compiled by", re.IGNORECASE),
 )
-"""Signs that a table comes from a national publication: its number in a chapter, its source and its compiler."""
+"""Hints that a table comes from a national publication: a chapter number, a source and a compiler."""
 _PROVINCIAL: Final = re.compile(r"จังหวัด|provinc|\bgpp\b", re.IGNORECASE)
 _RESIDENTS: Final = re.compile(
     r"(?:จำนวน)?(?:ประชากร|คน(?:ยาก)?จน|ผู้สูงอายุ|(?:กำลัง)?แรงงาน|ผู้มีงานทำ|นักเรียน|ครัวเรือน|population)", re.IGNORECASE
 )
 _MOST_RESIDENTS: Final = 3e6
 _BEYOND_A_PROVINCE: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
-"""By unit, the values that few provinces reach."""
+"""For each unit, a value so large that few provinces reach it."""
 
 
 class Correction(NamedTuple):
-    """What the user chose for a title, and the measure, area and period of each value that it was applied to."""
+    """The user's correction of a title, with the measure, area and period of each affected value."""
 
     value: str
     cells: set[object]
@@ -81,7 +81,7 @@ class FileContext:
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []
         self.corrections: dict[tuple[Aspect, str], Correction] = {}
-        """What the user chose for a title, which also applies to the later tables with that title."""
+        """The user's corrections of titles. Each also applies to later tables with the same title."""
         self.is_only_own = for_plan
         """Whether the values of other provinces are left out."""
         self.left_out: set[Location] = set()
@@ -103,7 +103,10 @@ class FileContext:
         return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
 
     def passes_over(self, location: Location) -> bool:
-        """Return whether a row lies in another province and need not be read. Its first row is read as evidence."""
+        """Return whether a row lies in another province and need not be read.
+
+        The first row of each other province is still read, as evidence of what the file covers.
+        """
         province = location.province
         if not self.is_only_own or not province or province in self.provinces or location.level is Level.PROVINCE:
             return False
@@ -115,17 +118,20 @@ class FileContext:
 
     def location(self, code: str) -> Location:
         """Return the area of a chosen code."""
-        found = of_code(code)
-        if found.area is None and code != self.unit:
+        location = of_code(code)
+        if location.area is None and code != self.unit:
             raise InvalidChoice(Aspect.AREA, code, EXAMPLES[Aspect.AREA])
-        return found if found.area else Location(code)
+        return location if location.area else Location(code)
 
-    def with_default_area(self, runs: list[Run]) -> list[Run]:
-        """Give an area to the values without one. Ask if anything in the file speaks against the importing unit."""
-        unstated = [run for run in runs if _lacks_area(run)]
+    def with_default_area(self, rows: list[Run]) -> list[Run]:
+        """Give an area to the values without one.
+
+        The default is the importing unit. The user is asked if anything in the file suggests another area.
+        """
+        unstated = [row for row in rows if _lacks_area(row)]
         if not unstated:
-            return runs
-        code = self._doubted_area(runs, unstated)
+            return rows
+        code = self._doubted_area(rows, unstated)
         first = unstated[0].figures[0]
         proposal = Choice(
             aspect=Aspect.AREA,
@@ -136,53 +142,60 @@ class FileContext:
         default = self.interpreter.ask(proposal, "area_unstated") if code else self.interpreter.decide(proposal)
         by_sheet = {}
         for sheet in dict.fromkeys(figures[0].at.sheet for _subject, figures in unstated):
-            own = replace(proposal, sheet=sheet)
+            sheet_proposal = replace(proposal, sheet=sheet)
             by_sheet[sheet] = self.location(
-                (self.interpreter.decide(own) if own.key in self.interpreter.given else default).value
+                (
+                    self.interpreter.decide(sheet_proposal) if sheet_proposal.key in self.interpreter.given else default
+                ).value
             )
-        return [_placed(run, by_sheet[run.at.sheet]) if _lacks_area(run) else run for run in runs]
+        return [_placed(row, by_sheet[row.at.sheet]) if _lacks_area(row) else row for row in rows]
 
-    def _doubted_area(self, runs: list[Run], unstated: list[Run]) -> str | None:
-        """Return the most likely area, or None if nothing speaks against the importing unit."""
-        named = {subject.location for subject, _ in runs}
+    def _doubted_area(self, rows: list[Run], unstated: list[Run]) -> str | None:
+        """Return the most likely area, or None if there is no reason to doubt the importing unit."""
+        row_areas = {subject.location for subject, _ in rows}
         notes = [*self.notes, *{subject.source for subject, _ in unstated if subject.source}]
-        noted = [one for note in notes if (one := in_title(note, self.provinces)) and one.province]
-        if others := [*filter(self.is_elsewhere, named)] or [*filter(self.is_elsewhere, noted)]:
+        note_areas = [location for note in notes if (location := in_title(note, self.provinces)) and location.province]
+        if others := [*filter(self.is_elsewhere, row_areas)] or [*filter(self.is_elsewhere, note_areas)]:
             return (made_of(others) or of_code(NATION)).area
         texts = [*self.notes, *{subject.measure or "" for subject, _ in unstated}]
         is_provincial = any(map(_PROVINCIAL.search, (*texts, *notes, *self.titles)))
-        if not noted and any(map(_NATIONAL.search, texts)):
+        if not note_areas and any(map(_NATIONAL.search, texts)):
             return self.unit if is_provincial else NATION
-        if any(_is_too_large(run, len(self.provinces)) for run in unstated):
+        if any(_is_too_large(row, len(self.provinces)) for row in unstated):
             return NATION
-        signs = sum(any(map(sign.search, (*self.titles, *self.notes))) for sign in _PUBLISHED)
-        if not signs or noted or any(map(self.is_own, named)):
+        hint_count = sum(any(map(hint.search, (*self.titles, *self.notes))) for hint in _PUBLISHED)
+        if not hint_count or note_areas or any(map(self.is_own, row_areas)):
             return None
         if any(map(_PROVINCIAL.search, {*texts, *self.titles}.difference(self.notes))):
             return None
-        return NATION if signs > 1 else self.unit
+        return NATION if hint_count > 1 else self.unit
 
 
-def _lacks_area(run: Run) -> bool:
-    """A local government needs a province too, because the same names occur all over the country."""
-    where = run.subject.location
-    return where == UNSTATED or (where.level is Level.LOCAL_GOVERNMENT and not (where.area or where.within))
+def _lacks_area(row: Run) -> bool:
+    """Return whether a row still needs an area.
+
+    A local government needs a province too, because the same names occur all over the country.
+    """
+    stated = row.subject.location
+    return stated == UNSTATED or (stated.level is Level.LOCAL_GOVERNMENT and not (stated.area or stated.within))
 
 
-def _placed(run: Run, default: Location) -> Run:
-    where = run.subject.location
-    location = default if where == UNSTATED else where._replace(within=default.area)
-    return Run(run.subject._replace(location=location), run.figures)
+def _placed(row: Run, default: Location) -> Run:
+    """Give a row the default area, or place its local government within that area."""
+    stated = row.subject.location
+    location = default if stated == UNSTATED else stated._replace(within=default.area)
+    return Run(row.subject._replace(location=location), row.figures)
 
 
-def _is_too_large(run: Run, provinces: int) -> bool:
-    if _PROVINCIAL.search(run.subject.measure or ""):
+def _is_too_large(row: Run, provinces: int) -> bool:
+    """Return whether a row has a value that is implausibly large for this number of provinces."""
+    if _PROVINCIAL.search(row.subject.measure or ""):
         return False
-    unit = (run.subject.unit or "").lower()
+    unit = (row.subject.unit or "").lower()
     limit = next((limit for name, limit in _BEYOND_A_PROVINCE.items() if unit.endswith(name)), inf)
-    if _RESIDENTS.match(run.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
+    if _RESIDENTS.match(row.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
         limit = _MOST_RESIDENTS
-    return any(one.value and one.value * multiplier(unit) > limit * provinces for one in run.figures)
+    return any(figure.value and figure.value * multiplier(unit) > limit * provinces for figure in row.figures)
 
 
 class SheetContext:
@@ -192,35 +205,37 @@ class SheetContext:
         self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
         self._before: Location | None = None
         self._first_page: Table | None = None
-        self._moved: dict[Location, Location] = {}  # from the area of the rows to the one that the user chose
+        self._moved: dict[Location, Location] = {}  # maps the rows' area to the one that the user chose
         self.title = Title()
         self.sheet_lines: tuple[str, ...] = ()
-        """What the name of the sheet, or of the one that it continues, says besides areas and periods."""
+        """The name of this sheet, or of the sheet that it continues, without areas and periods."""
         self.keys: list[str] = []
         """The choices that were made for the current table."""
 
-    def first_title(self, table: Table, of_sheet: Title) -> Title:
-        """Return what applies above the first table. A sheet marked `(ต่อ)` continues the one before it."""
+    def first_title(self, table: Table, sheet_title: Title) -> Title:
+        """Return the title that the first table inherits. A sheet marked `(ต่อ)` continues the previous one."""
         title, area = self._file.last_table
         is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
         continues = is_marked and read_titles(table.above).measure in (None, title.measure)
-        is_unnamed = continues and not subject_of_sheet(of_sheet.lines, (), self._file.provinces)
-        self.sheet_lines = self._file.last_sheet_lines = self._file.last_sheet_lines if is_unnamed else of_sheet.lines
+        is_unnamed = continues and not subject_of_sheet(sheet_title.lines, (), self._file.provinces)
+        self.sheet_lines = self._file.last_sheet_lines = (
+            self._file.last_sheet_lines if is_unnamed else sheet_title.lines
+        )
         if not continues:
-            return of_sheet
+            return sheet_title
         self._before = None if in_title(self._sheet.name or "", self._file.provinces) else area
-        return replace(of_sheet, measure=title.measure, lines=title.lines).over(title)
+        return replace(sheet_title, measure=title.measure, lines=title.lines).over(title)
 
-    def with_sheet_period(self, title: Title, of_sheet: Period, *, is_fiscal: bool) -> Title:
+    def with_sheet_period(self, title: Title, sheet_period: Period, *, is_fiscal: bool) -> Title:
         """Complete the period of a title from the name of its sheet. If the two disagree, the period is in doubt."""
         stated = title.period
-        if title.span or of_sheet.day or not any(of_sheet):
+        if title.span or sheet_period.day or not any(sheet_period):
             return title
-        if stated.year and of_sheet.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
-            is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(of_sheet[1:])  # Sheets have numbers too.
-            return replace(title, doubt=of_sheet) if is_year and not title.is_edition else title
-        period = combined(stated, of_sheet, is_fiscal=is_fiscal)
-        if self._is_only_table and stated.year and period != stated and (of_sheet.year or title.is_edition):
+        if stated.year and sheet_period.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
+            is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(sheet_period[1:])  # Sheets have numbers too.
+            return replace(title, doubt=sheet_period) if is_year and not title.is_edition else title
+        period = combined(stated, sheet_period, is_fiscal=is_fiscal)
+        if self._is_only_table and stated.year and period != stated and (sheet_period.year or title.is_edition):
             return title if title.is_edition else replace(title, doubt=period)  # It may be the day of the export.
         return replace(title, period=period)
 
@@ -229,32 +244,32 @@ class SheetContext:
 
         Ask if the titles, the name of the sheet and the cells name areas that exclude each other.
         """
-        named = list(self._named(table))
-        if not named and self._before and (continues or self._file.is_own(self._before)):
+        candidates = list(self._named(table))
+        if not candidates and self._before and (continues or self._file.is_own(self._before)):
             self._moved = self._moved if continues else {}
             return self._before
-        of_sheet = in_title(self._sheet.name or "", self._file.provinces)
-        if of_sheet and not (self._before and any(_differ(of_sheet, area) for area, _source in named)):
-            named.append((of_sheet, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
+        sheet_area = in_title(self._sheet.name or "", self._file.provinces)
+        if sheet_area and not (self._before and any(_differ(sheet_area, area) for area, _source in candidates)):
+            candidates.append((sheet_area, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
         self._moved = {}
-        if not named:
+        if not candidates:
             return None
         offices = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
-        claims = [(area, source) for area, source in named if source not in offices]
-        found, source = max(named, key=lambda one: [*Level].index(one[0].level or Level.NATION))
+        claims = [(area, source) for area, source in candidates if source not in offices]
+        location, source = max(candidates, key=lambda candidate: [*Level].index(candidate[0].level or Level.NATION))
         if source in offices:  # A publisher can report on other areas than its own.
-            found, source = next((claim for claim in claims if _differ(found, claim[0])), (found, source))
-        if code := found.area:
-            of_cells = None if source in offices else self._rival_in_cells(layout, found)
-            rival = of_cells or next((area for area, _source in claims if _differ(found, area)), None)
-            if rival and rival.area:
-                options = (rival.area, code) if of_cells else (code, rival.area)
-                found = self._file.location(self._settled_area(options, table, source))
-                self._moved = {of_cells: found} if of_cells and _differ(of_cells, found) else {}
+            location, source = next((claim for claim in claims if _differ(location, claim[0])), (location, source))
+        if code := location.area:
+            cell_area = None if source in offices else self._rival_in_cells(layout, location)
+            conflicting = cell_area or next((area for area, _source in claims if _differ(location, area)), None)
+            if conflicting and conflicting.area:
+                options = (conflicting.area, code) if cell_area else (code, conflicting.area)
+                location = self._file.location(self._settled_area(options, table, source))
+                self._moved = {cell_area: location} if cell_area and _differ(cell_area, location) else {}
             else:
-                found = self._file.location(self._stated(Aspect.AREA, code, table, source))
-        self._before = found
-        return found
+                location = self._file.location(self._stated(Aspect.AREA, code, table, source))
+        self._before = location
+        return location
 
     def moved(self, area: Location) -> Location:
         """Return the area of a value, after the user has decided between the title and the cells."""
@@ -265,8 +280,8 @@ class SheetContext:
         if not stated.province or _has_own_column(layout):
             return None
         parts, other = self._parts(layout, stated)
-        provinces = {one.province for one in parts if one.province}
-        districts = {one.district for one in parts if one.province}
+        provinces = {location.province for location in parts if location.province}
+        districts = {location.district for location in parts if location.province}
         code = other or (provinces.pop() if len(provinces) == 1 else None)
         if code == stated.province and len(districts) == 1:
             code = districts.pop()
@@ -284,20 +299,20 @@ class SheetContext:
     def _parts(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
         """Return the areas that the rows and columns name, or else the other province in which they lie."""
         provinces = (stated.province,) if stated and stated.province else self._file.provinces
-        parts = {one.location for one in layout.figures.values() if one.location}
-        for at in layout.areas:
-            if any(one.level is Level.PROVINCE for one in parts):
+        parts = {heading.location for heading in layout.figures.values() if heading.location}
+        for position in layout.areas:
+            if any(location.level is Level.PROVINCE for location in parts):
                 break
-            field = layout.labels[at]
-            texts = [text for text in layout.cells.texts(at) if not TOTAL.fullmatch(text)]
+            field = layout.labels[position]
+            texts = [text for text in layout.cells.texts(position) if not TOTAL.fullmatch(text)]
             levels = {OF_PROVINCE: (PROVINCE,), AREA_CODE: (PROVINCE,), OF_TAMBON: (TAMBON,)}.get(
                 field, (DISTRICT, PROVINCE)
             )
-            found = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
-            is_unknown = 2 * sum(one.is_certain for one in found) <= len(found) and field != OF_TAMBON
+            locations = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
+            is_unknown = 2 * sum(location.is_certain for location in locations) <= len(locations) and field != OF_TAMBON
             if is_unknown and (other := Areas(self._file.unit, provinces).other_province(texts)):
                 return set(), other
-            parts.update(one for one in found if one.province or one.level in ABOVE_PROVINCE)
+            parts.update(location for location in locations if location.province or location.level in ABOVE_PROVINCE)
         return parts, None
 
     def whole(self, layout: Layout, stated: Location | None) -> Location:
@@ -307,15 +322,15 @@ class SheetContext:
         parts, other = self._parts(layout, stated)
         if other:
             return of_code(other)
-        in_rows = {one.province for one in parts if one.province}
-        if stated and (stated.province or len(in_rows) > 1 or not in_rows):
+        row_provinces = {location.province for location in parts if location.province}
+        if stated and (stated.province or len(row_provinces) > 1 or not row_provinces):
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
-            if in_rows <= covered or not stated.province:
+            if row_provinces <= covered or not stated.province:
                 return stated
-        if not parts or (_has_own_column(layout) and not in_rows):
+        if not parts or (_has_own_column(layout) and not row_provinces):
             return UNSTATED
-        if len(in_rows) == 1 and any(one.district for one in parts):
-            return of_code(in_rows.pop())
+        if len(row_provinces) == 1 and any(location.district for location in parts):
+            return of_code(row_provinces.pop())
         is_own = all(map(self._file.is_own, parts))
         return made_of(parts) or (self._file.location(self._file.unit) if is_own else Location())
 
@@ -331,7 +346,7 @@ class SheetContext:
             if any(title.doubt):
                 options = (stated.text, title.doubt.text)
                 proposal = replace(self._choice(Aspect.PERIOD, stated.text, table, source), options=options)
-                text, other = (f"{to_buddhist_year(int(one[:4]))}{one[4:]}" for one in options)
+                text, other = (f"{to_buddhist_year(int(option[:4]))}{option[4:]}" for option in options)
                 self._file.interpreter.ask(proposal, "period_doubtful", text=text, other=other)
             period = split_period(self._stated(Aspect.PERIOD, stated.text, table, source))[0]
             return period if period.year else stated
@@ -343,36 +358,37 @@ class SheetContext:
         return combined(period, stated)
 
     def _named(self, table: Table) -> Iterator[tuple[Location, CellRef]]:
+        """Yield each area that a table's titles or its top left cell name, with the cell that names it."""
         provinces = self._file.provinces
         for text in reversed(table.above):
-            found = None if is_note([text]) else in_title(text, provinces)
-            if found and (found.province or not is_office(text)):
-                yield found, title_cell(table, text)
+            location = None if is_note([text]) else in_title(text, provinces)
+            if location and (location.province or not is_office(text)):
+                yield location, title_cell(table, text)
         corner = table.columns[0]
         if (
             corner.at == 0
             and corner.field is None
-            and (found := locate(corner.heading, (PROVINCE,), provinces)).is_certain
+            and (location := locate(corner.heading, (PROVINCE,), provinces)).is_certain
         ):
-            yield found, CellRef(self._sheet.name, _header_row(table), corner.at)
+            yield location, CellRef(self._sheet.name, _header_row(table), corner.at)
 
-    def with_chosen_area(self, table: Table, runs: list[Run]) -> tuple[str, list[Run]]:
+    def with_chosen_area(self, table: Table, rows: list[Run]) -> tuple[str, list[Run]]:
         """Apply the user's area for one of several tables that state none. Return the key of that choice too."""
         if self._is_only_table:
-            return Aspect.AREA.value, runs
+            return Aspect.AREA.value, rows
         source = CellRef(self._sheet.name, _header_row(table))
         proposal = replace(self._choice(Aspect.AREA, "", table, source), origin=Origin.ASSUMED, basis="")
         if proposal.key not in self._file.interpreter.given:
-            return proposal.key, runs
+            return proposal.key, rows
         area = self._file.location(self._file.interpreter.decide(proposal).value)
-        return proposal.key, [_placed(run, area) if _lacks_area(run) else run for run in runs]
+        return proposal.key, [_placed(row, area) if _lacks_area(row) else row for row in rows]
 
     def key_of(self, table: Table) -> str:
         """Return how choices name a table: by its first header row, unless it is the file's only one."""
         return "" if self._is_only_table else str(_header_row(table))
 
     def begin(self, table: Table, title: Title) -> None:
-        """Move on to a table. A further printed page of the one before it shares that one's area and period."""
+        """Start the next table. A further printed page of the previous table shares its area and period."""
         titles = {CONTINUED.sub("", text) for text in table.above}
         first = self._first_page
         if not (first and first.columns == table.columns and title == self.title and titles <= {*first.above}):
@@ -380,6 +396,7 @@ class SheetContext:
         self.title, self.keys = title, []
 
     def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
+        """Build a proposal for a table and record its key. Later pages default to the first page's key."""
         subject = self.key_of(table)
         if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.given:
             subject = self.key_of(self._first_page or table)
@@ -389,12 +406,13 @@ class SheetContext:
         return choice
 
     def _stated(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> str:
+        """Return the value that a title states, or the user's correction of it."""
         return self._decided(self._choice(aspect, value, table, source))[0]
 
     def _decided(self, proposal: Choice) -> tuple[str, bool]:
-        """Decide what a title states, and tell whether the user did.
+        """Return the value to use for a proposal from a title, and whether the user chose it.
 
-        Among several tables, a choice for the whole file only fills the gaps.
+        If a file has several tables, a choice for the whole file applies only where a title states nothing.
         """
         interpreter = self._file.interpreter
         for_sheet = self._sheet.name is not None and replace(proposal, subject="").key in interpreter.given
@@ -412,7 +430,7 @@ def _differ(first: Location, second: Location) -> bool:
 
 def _has_own_column(layout: Layout) -> bool:
     """Return whether a table has values whose area neither their row nor their column names."""
-    return not layout.areas and any(not (one.location or one.is_total) for one in layout.figures.values())
+    return not layout.areas and any(not (heading.location or heading.is_total) for heading in layout.figures.values())
 
 
 def title_cell(table: Table, title: str) -> CellRef:

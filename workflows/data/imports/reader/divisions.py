@@ -1,4 +1,4 @@
-"""Finds the words of a title that say how its table is divided, such as `จำแนกตามเพศ` or `รายอำเภอ`."""
+"""Finds the words of a title that say how its table is broken down, such as `จำแนกตามเพศ` (by sex)."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ _DIVISION: Final = re.compile(
 
 def split_division(text: str) -> tuple[str, str | None]:
     """Return the words before the division and those after it. The latter are None if the title names no division."""
-    found = _DIVISION.search(text)
-    if found is None:
+    match = _DIVISION.search(text)
+    if match is None:
         return text, None
-    before, after = text[: found.start()].rstrip(), _DIVISION.sub(" ", text[found.end() :])
-    owner = "" if names_subject(before) else found[0].partition("ของ")[2]  # ผลผลิต จำแนกตามพันธุ์ของข้าว
+    before, after = text[: match.start()].rstrip(), _DIVISION.sub(" ", text[match.end() :])
+    # The subject can follow ของ (of): ผลผลิต จำแนกตามพันธุ์ของข้าว
+    owner = "" if names_subject(before) else match[0].partition("ของ")[2]
     return before, f"{owner}{after}"

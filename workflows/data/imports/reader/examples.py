@@ -1,4 +1,4 @@
-"""Picks a few values of each table, from which a user sees what, where and when they were taken to be."""
+"""Picks example values from each table, so that a user can check their measure, area and period."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ch
 
 _MOST_TABLES: Final = 12
 _IN_ONE_TABLE, _IN_EACH_TABLE = 3, 2
-_MOST_COMPARED: Final = 500  # series
+_MOST_COMPARED: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,25 +35,26 @@ class TableFacts:
 def lines_by_table(lines: Sequence[IndicatorLine], tables: Sequence[TableFacts]) -> list[list[IndicatorLine]]:
     """Return the series that have values in each table."""
     starts: defaultdict[str | None, list[tuple[int, int]]] = defaultdict(list)
-    for index, table in sorted(enumerate(tables), key=lambda one: one[1].first_row):
+    for index, table in sorted(enumerate(tables), key=lambda numbered: numbered[1].first_row):
         starts[table.sheet].append((table.first_row, index))
-    found: list[list[IndicatorLine]] = [[] for _table in tables]
+    table_lines: list[list[IndicatorLine]] = [[] for _table in tables]
     for line in lines:
         places = {figure.at for figure in line.figures.values()} if tables[1:] else {line.at}
-        for index in {_table_at(starts[at.sheet], at) for at in places if starts[at.sheet]}:
-            found[index].append(line)
-    return found
+        for index in {_table_at(starts[place.sheet], place) for place in places if starts[place.sheet]}:
+            table_lines[index].append(line)
+    return table_lines
 
 
 def examples_of(
     lines: Sequence[IndicatorLine], tables: Sequence[TableFacts], provinces: Collection[str]
 ) -> list[TableExamples]:
-    """Return examples of the first tables. They are of the user's own provinces and differ as far as possible."""
+    """Return examples from the first tables, preferring the user's provinces and dissimilar series."""
     by_table = zip(tables, lines_by_table(lines, tables), strict=True)
-    filled = [(table, own) for table, own in by_table if any(map(_has_number, own))]
+    filled = [(table, table_lines) for table, table_lines in by_table if any(map(_has_number, table_lines))]
     count = _IN_EACH_TABLE if filled[1:] else _IN_ONE_TABLE
     return [
-        TableExamples(_keys(table), _examples(table, own, provinces, count)) for table, own in filled[:_MOST_TABLES]
+        TableExamples(_keys(table), _examples(table, table_lines, provinces, count))
+        for table, table_lines in filled[:_MOST_TABLES]
     ]
 
 
@@ -62,13 +63,14 @@ def _has_number(line: IndicatorLine) -> bool:
 
 
 def _keys(table: TableFacts) -> list[str]:
-    """Add the key that names the measure of a sheet, which matters if nothing in the table does."""
+    """Return a table's choice keys. A table without a subject also gets the key for the sheet's measure."""
     has_subject = any(split_key(key)[0] is Aspect.SUBJECT for key in table.keys)
     return [*table.keys] if has_subject else [*table.keys, choice_key(Aspect.CONTEXT, MEASURE, table.sheet)]
 
 
-def _table_at(starts: Sequence[tuple[int, int]], at: Place) -> int:
-    return starts[max(0, bisect_right(starts, at.row, key=lambda start: start[0]) - 1)][1]
+def _table_at(starts: Sequence[tuple[int, int]], place: Place) -> int:
+    """Return the index of the table that contains a row. `starts` has each table's first row and index."""
+    return starts[max(0, bisect_right(starts, place.row, key=lambda start: start[0]) - 1)][1]
 
 
 def _examples(
@@ -79,15 +81,17 @@ def _examples(
         return figure.value is not None and is_on_sheet and table.first_row <= figure.at.row <= table.last_row
 
     own_first = sorted(lines, key=lambda line: line.location.province not in provinces)
-    left = list(islice((line for line in own_first if any(map(is_inside, line.figures.values()))), _MOST_COMPARED))
-    shown: list[IndicatorLine] = []
-    while left and len(shown) < count:
-        names, areas = {line.name for line in shown}, {line.location for line in shown}
-        likeness = [(line.name in names, line.name in names and line.location in areas) for line in left]
-        shown.append(left.pop(likeness.index(min(likeness))))
+    candidates = list(
+        islice((line for line in own_first if any(map(is_inside, line.figures.values()))), _MOST_COMPARED)
+    )
+    picked: list[IndicatorLine] = []
+    while candidates and len(picked) < count:
+        names, areas = {line.name for line in picked}, {line.location for line in picked}
+        likeness = [(line.name in names, line.name in names and line.location in areas) for line in candidates]
+        picked.append(candidates.pop(likeness.index(min(likeness))))
     # The second example shows the first period, and the others the last.
-    figures = [list(filter(is_inside, line.in_order()))[0 if index == 1 else -1] for index, line in enumerate(shown)]
-    return list(map(_example, shown, figures))
+    figures = [list(filter(is_inside, line.in_order()))[0 if index == 1 else -1] for index, line in enumerate(picked)]
+    return list(map(_example, picked, figures))
 
 
 def _example(line: IndicatorLine, figure: Figure) -> Example:

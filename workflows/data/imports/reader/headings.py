@@ -1,4 +1,4 @@
-"""What the headings of an indicator table mean."""
+"""Interprets the headings of an indicator table."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ ISSUE: Final = "issue"
 """The development issue, which only a plan reads."""
 ISSUE_HEADING: Final = re.compile(r"ประเด็น(?:การพัฒนา)?")
 OF_AREAS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
-"""From the largest to the smallest."""
+"""The fields that name an area, from the largest to the smallest."""
 OF_PERIODS: Final = (YEAR, MONTH)
 LABELS: Final = (MEASURE, UNIT, *OF_AREAS)
 FIELDS: Final = (MEASURE, DIMENSION, VALUE, UNIT, *OF_AREAS, LOCAL, AREA_CODE, *OF_PERIODS, STATUS, SOURCE, NUMBER)
-"""What a column can hold, besides the values of one year."""
+"""The fields that a column can hold, besides the values of one year."""
 PART: Final = re.compile(
     r"(?:- ?)?(?:(?:(?:เพศ)?(?:ชาย|หญิง)|รวม)(?: [a-z]+)?|(?:fe)?male|total|(?:ค่า)?เป้าหมาย|ผล(?:การดำเนินงาน)?"
     r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
@@ -77,16 +77,16 @@ _field_of_words: Final = field_finder(
 _SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
 ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
 _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
-"""Beside a year it names no measure."""
+"""A remark in brackets or a single letter. Beside a year, it does not name a measure."""
 _ENDS_IN_LETTER: Final = re.compile(r"\S[ _][a-z]$", re.IGNORECASE)
-_GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # in the format of the figures below it
+_GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # a year formatted with a thousands separator
 REVISED: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
 """The mark of a revised year. Its values are ordinary ones."""
 
 
 @dataclass(frozen=True, slots=True)
 class Figures:
-    """What the heading of a column of values says about them."""
+    """The measure, unit, period and area that the heading of a value column states."""
 
     measure: str = ""
     part: str = ""
@@ -95,7 +95,7 @@ class Figures:
     period: Period = NO_PERIOD
     location: Location | None = None
     is_total: bool = False
-    """The column adds up the areas or months of the other columns."""
+    """Whether the column adds up the areas or months of the other columns."""
     mark: str | None = None
     beside: str = ""
     """The words of the measure that share a cell with the year."""
@@ -109,7 +109,7 @@ def field_of(heading: str) -> str | None:
 
 
 def is_enough(fields: Collection[str]) -> bool:
-    """Return whether headings are those of indicators: of measures, areas or periods."""
+    """Return whether the recognized fields identify an indicator table by its measures, areas or periods."""
     years = sum(field.startswith(OF_YEAR) for field in fields)
     return years > 1 or any(field in (MEASURE, VALUE, LOCAL, AREA_CODE, *OF_PERIODS, *OF_AREAS) for field in fields)
 
@@ -117,45 +117,50 @@ def is_enough(fields: Collection[str]) -> bool:
 def read_heading(
     column: Column, provinces: tuple[str, ...], label_headings: Collection[str], *, is_fiscal: bool
 ) -> Figures:
-    """Return what the header cells of a column of values say. `label_headings` stand above the columns of text."""
-    found, words = Figures(), []
+    """Parse the header cells of a value column. `label_headings` are the headings of the text columns."""
+    heading, words = Figures(), []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
     for level in column.levels:
         text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(level))))
         if is_dated:
             text, span = split_span(text)
-            found = replace(found, span=span or found.span)
+            heading = replace(heading, span=span or heading.span)
         unmarked, mark = split_mark(text)
         period, rest = split_period(unmarked)
-        if not any(period) and _ENDS_IN_LETTER.search(text):  # วิตามิน E
+        # The letter is part of a name, as in วิตามิน E (vitamin E).
+        if not any(period) and _ENDS_IN_LETTER.search(text):
             rest, mark = text, None
-        elif period.year and not mark:  # (p) 2566
+        elif period.year and not mark:  # The mark can precede the year, as in (p) 2566.
             rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
-        found = replace(found, period=combined(period, found.period, is_fiscal=is_fiscal), mark=mark or found.mark)
+        heading = replace(
+            heading, period=combined(period, heading.period, is_fiscal=is_fiscal), mark=mark or heading.mark
+        )
         plain = plain_heading(rest)
         is_label_word = not unit and field_of(plain) in (*OF_PERIODS, *LABELS, DIMENSION)
         if is_label_word and (level in label_headings or not _is_counted(level, column, provinces)):
             continue
-        named = _area_of(rest, provinces)
+        location = _area_of(rest, provinces)
         if is_unit(rest):
             unit = rest
-        elif named.level not in (None, Level.LOCAL_GOVERNMENT):
-            found = replace(found, location=named, is_total=bool(TOTAL.match(rest)))
+        elif location.level not in (None, Level.LOCAL_GOVERNMENT):
+            heading = replace(heading, location=location, is_total=bool(TOTAL.match(rest)))
         elif not _SAYS_NOTHING.fullmatch(plain):
             words.append(rest)
-            found = replace(found, beside=rest) if period.year else found
-        found = replace(found, unit=unit or found.unit)
-    endings = (" ".join(words[at:]) for at in range(len(words)))
-    return replace(found, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
+            heading = replace(heading, beside=rest) if period.year else heading
+        heading = replace(heading, unit=unit or heading.unit)
+    endings = (" ".join(words[start:]) for start in range(len(words)))
+    return replace(heading, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
 
 
 def _area_of(text: str, provinces: tuple[str, ...]) -> Location:
     """Return the area that a heading names, alone or as a total such as `รวมภาคเหนือ`."""
-    named = locate(text, (DISTRICT, PROVINCE), provinces)
-    total = None if named.is_certain else TOTAL.fullmatch(text)
-    summed = locate((total["of"] or "").strip().removeprefix("ทั้ง"), (DISTRICT, PROVINCE), provinces) if total else named
-    return summed if summed.is_certain else named
+    location = locate(text, (DISTRICT, PROVINCE), provinces)
+    total = None if location.is_certain else TOTAL.fullmatch(text)
+    summed = (
+        locate((total["of"] or "").strip().removeprefix("ทั้ง"), (DISTRICT, PROVINCE), provinces) if total else location
+    )
+    return summed if summed.is_certain else location
 
 
 def _is_counted(level: str, column: Column, provinces: tuple[str, ...]) -> bool:
@@ -167,9 +172,12 @@ def _is_counted(level: str, column: Column, provinces: tuple[str, ...]) -> bool:
     return not any(TOTAL.fullmatch(text) or _area_of(text, provinces).level for text in others)
 
 
-def split_role(figures: Figures) -> tuple[str, str]:
-    """Return the words of a column that name a measure, and the others: `เป้าหมาย`, or `(r)` beside the year."""
-    remark = figures.beside if _REMARK.fullmatch(figures.beside) else ""
-    words = "".join(figures.measure.rsplit(remark, 1) if remark else figures.measure).split()
+def split_role(heading: Figures) -> tuple[str, str]:
+    """Split a heading into the name of the measure and the remaining words.
+
+    The remaining words are a role such as `เป้าหมาย` (target), or a remark such as `(r)` beside the year.
+    """
+    remark = heading.beside if _REMARK.fullmatch(heading.beside) else ""
+    words = "".join(heading.measure.rsplit(remark, 1) if remark else heading.measure).split()
     roles = [word for word in words if ROLE.fullmatch(word)]
     return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

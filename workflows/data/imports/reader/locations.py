@@ -30,14 +30,14 @@ _LOCAL: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
 _AROUND: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
-"""A larger area that a table compares its own with, and does not name."""
+"""A word such as "region", for a larger area that a table uses for comparison without naming it."""
 _AT_END: Final = re.compile(
     r"(?:(?:^| |(?<=เฉลี่ย))ระดับ| ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ))"
     rf"(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|(?:กลุ่ม)?จังหวัด)[ก-๙]*(?: \d)?|{_AROUND.pattern})\)?$"
 )
 _MEAN: Final = re.compile(r"(?:(?:ค่า|คะแนน)?เฉลี่ย|ภาพรวม)?")
 _RELATIVE: Final = re.compile(r"อันดับ|ลำดับ|เทียบ|(?:ต่อ|จาก|กว่า|ใน|นอก)$|^(?:สัดส่วน|ร้อยละ)$")
-"""The start of a name such as "rank in the country", whose values are the table's own."""
+"""The start of a name such as "rank in the country", whose values belong to the table's own area."""
 _LEVEL_OF_EVENT: Final = re.compile(r"(?:รางวัล|แข่งขัน|ประกวด|เหรียญ|มหกรรม|^(?:จำนวน)?(?:กิจกรรม|การประชุม|นักกีฬา)).*ระดับ")
 """A name such as "awards at national level", which grades what the table's own area has won or held."""
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
@@ -45,8 +45,8 @@ _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-
 OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
 """Marks the total of a whole table."""
 _LONGEST: Final = 120
-_LONGEST_NAME: Final = 4  # in words
-_NEARLY_ALL: Final = 70  # provinces: older tables have fewer than 77
+_LONGEST_NAME: Final = 4
+_NEARLY_ALL: Final = 70  # Older tables have fewer than 77 provinces.
 _FEWEST_REGIONS: Final = 4
 
 
@@ -122,19 +122,19 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
         within = _areas(provinces).in_text(name).area if "จังหวัด" in name else None
         return Location(level=Level.LOCAL_GOVERNMENT, place=text, within=within)
     best = Location(place=text)
-    both = _BILINGUAL.fullmatch(name)
-    for spelling in both.groups() if both else (name,):
-        if found := _above_province(spelling):
-            return found
+    bilingual = _BILINGUAL.fullmatch(name)
+    for spelling in bilingual.groups() if bilingual else (name,):
+        if larger_area := _above_province(spelling):
+            return larger_area
         if re.fullmatch(r"TH-?\d\d|\d{4}|\d{6}", spelling) or (levels[0] == PROVINCE and spelling.isdecimal()):
             return of_code(spelling)
-        named = _areas(provinces).by_name(spelling, levels, district)
-        if named.area and not named.doubt:
-            return of_code(named.area)
-        if named.area and named.doubt is Code.AREA_GUESSED:
-            best = of_code(named.area)._replace(guessed_from=text)
-        elif named.area and not best.area:  # an unknown tambon in a known district
-            best = Location(place=text, within=named.area)
+        lookup = _areas(provinces).by_name(spelling, levels, district)
+        if lookup.area and not lookup.doubt:
+            return of_code(lookup.area)
+        if lookup.area and lookup.doubt is Code.AREA_GUESSED:
+            best = of_code(lookup.area)._replace(guessed_from=text)
+        elif lookup.area and not best.area:  # an unknown tambon in a known district
+            best = Location(place=text, within=lookup.area)
     return best
 
 
@@ -152,14 +152,14 @@ def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | No
     Examples are `รายได้ของประเทศ` beside `รายได้`, `ค่าเฉลี่ยภาคเหนือ` and `ระดับภาค`. The area is None for `จังหวัด`, which is
     the table's own province. An empty name stands for values that only the title names.
     """
-    found = {name: _split_area(name) for name in names}
-    counts = Counter(measure for measure, _area in found.values())
+    split_names = {name: _split_area(name) for name in names}
+    counts = Counter(measure for measure, _area in split_names.values())
     zones = Counter(
-        measure for measure, area in found.values() if area and re.match(r"เขต(?:ที่)? ?\d", area.place or "")
+        measure for measure, area in split_names.values() if area and re.match(r"เขต(?:ที่)? ?\d", area.place or "")
     )
     return {
         name: (measure, area)
-        for name, (measure, area) in found.items()
+        for name, (measure, area) in split_names.items()
         if measure != name
         and not _RELATIVE.search(measure)
         and not _LEVEL_OF_EVENT.search(name)
@@ -169,14 +169,15 @@ def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | No
 
 
 def _split_area(text: str) -> tuple[str, Location | None]:
-    found = _AT_END.search(text[:_LONGEST])
-    if found is None:
+    """Split a name into its measure and the area at its end, if it has one."""
+    match = _AT_END.search(text[:_LONGEST])
+    if match is None:
         return text, None
-    measure, name = text[: found.start()], found["name"]
+    measure, name = text[: match.start()], match["name"]
     if name == "จังหวัด":
         return measure, None
-    named = Location(level=Level.REGION, place=name) if _AROUND.fullmatch(name) else locate(name, (PROVINCE,), ())
-    return (measure, named) if named.is_certain else (text, None)
+    location = Location(level=Level.REGION, place=name) if _AROUND.fullmatch(name) else locate(name, (PROVINCE,), ())
+    return (measure, location) if location.is_certain else (text, None)
 
 
 def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
@@ -189,17 +190,23 @@ def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     group = max((name for name in _group_names() if not name.isascii() and name in plain), key=len, default="")
     if "กลุ่มจังหวัด" in text:
         return of_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
-    named = _areas(provinces).in_text(text, may_be_bare=False)
-    if not named.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
-        named = _areas((other,)).in_text(text, may_be_bare=False)
-    if named.area and (named.doubt is not Code.AREA_GUESSED or full_name(named.area).split(".")[-1] in text):
-        return of_code(named.area)
+    lookup = _areas(provinces).in_text(text, may_be_bare=False)
+    if not lookup.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
+        lookup = _areas((other,)).in_text(text, may_be_bare=False)
+    if lookup.area and (lookup.doubt is not Code.AREA_GUESSED or full_name(lookup.area).split(".")[-1] in text):
+        return of_code(lookup.area)
     words = re.findall(r"[ก-๙]+|[a-z]+", CALLED.sub(" ", text[: 2 * _LONGEST]), re.IGNORECASE)
-    phrases = {" ".join(words[at : at + 1 + more]) for at in range(len(words)) for more in range(_LONGEST_NAME)}
+    phrases = {
+        " ".join(words[start : start + 1 + extra_words])
+        for start in range(len(words))
+        for extra_words in range(_LONGEST_NAME)
+    }
     codes = {code for phrase in phrases if (code := province_code(phrase))}
     if len(codes) == 1 and not re.search("ไม่รวม|ยกเว้น|ปริมณฑล|exclud", text):
         return of_code(codes.pop())
-    regions = [one for one in phrases if one.lower().endswith(" region") and plain_heading(one) in _group_names()]
+    regions = [
+        phrase for phrase in phrases if phrase.lower().endswith(" region") and plain_heading(phrase) in _group_names()
+    ]
     if group := group or plain_heading(max(regions, key=len, default="")):
         return of_code(_group_names()[group])
     return of_code(NATION) if _NATION_IN_TITLE.search(text) else None
@@ -214,8 +221,8 @@ def province_in(text: str) -> Location:
 
 def made_of(parts: Collection[Location]) -> Location | None:
     """Return the area that a total of these areas represents, if there is one."""
-    provinces = {one.province for one in parts if one.province}
-    regions = {one for one in parts if one.level is Level.REGION}
+    provinces = {part.province for part in parts if part.province}
+    regions = {part for part in parts if part.level is Level.REGION}
     if len(provinces) >= _NEARLY_ALL or len(regions) >= _FEWEST_REGIONS:
         return of_code(NATION)
     if len(provinces) == 1 and not regions:
@@ -225,13 +232,14 @@ def made_of(parts: Collection[Location]) -> Location | None:
 
 def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
     """Return the area that some provinces make up. If there is none, the first and last of them name a place."""
-    if found := made_of(parts) if len(parts) > 1 and all(one.level is Level.PROVINCE for one in parts) else None:
-        return found
-    ends = dict.fromkeys(one.place or full_name(one.area or "") for one in (*parts[:1], *parts[-1:]))
+    if area := made_of(parts) if len(parts) > 1 and all(part.level is Level.PROVINCE for part in parts) else None:
+        return area
+    ends = dict.fromkeys(part.place or full_name(part.area or "") for part in (*parts[:1], *parts[-1:]))
     return Location(level=Level.REGION, place=f"{label} {' – '.join(ends)}".strip())
 
 
 def _above_province(name: str) -> Location | None:
+    """Return the nation, region or cluster with this name, or None."""
     plain = plain_heading(name)
     if _NATION_ALONE.fullmatch(plain):
         return of_code(NATION)
@@ -242,11 +250,12 @@ def _above_province(name: str) -> Location | None:
 
 @lru_cache(maxsize=128)
 def _areas(provinces: tuple[str, ...]) -> Areas:
-    return Areas("", provinces)  # With no area as the whole, "all districts" names nothing.
+    return Areas("", provinces)  # The unit is empty, so "all districts" matches no area.
 
 
 @cache
 def _groups() -> dict[str, tuple[Level, set[str]]]:
+    """Return the level and the member provinces of the nation and of each region and cluster, by code."""
     groups: dict[str, tuple[Level, set[str]]] = {}
     for row in province_rows():
         codes = (NATION, region_code(row["region_en"]), row["cluster_code"])
@@ -257,6 +266,7 @@ def _groups() -> dict[str, tuple[Level, set[str]]]:
 
 @cache
 def _group_names() -> dict[str, str]:
+    """Map the Thai and English names of regions and clusters to their codes."""
     names = {"ภาคอีสาน": "NORTHEAST"}
     for row in province_rows():
         cluster = (row["cluster_th"], row["cluster_th"].removeprefix("กลุ่มจังหวัด"), row["cluster_en"])

@@ -1,4 +1,4 @@
-"""What the titles, headings and notes of a table of indicators say: measure, unit, years, and what is provisional."""
+"""Reads the measure, unit, years and provisional marks from a table's titles, headings and notes."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ _ESTIMATED: Final = frozenset({ESTIMATE, "estimate", "ประมาณกา�
 
 @dataclass(frozen=True, slots=True)
 class Title:
-    """What stands above a table or a group of its rows."""
+    """The parsed title of a table or of a group of its rows."""
 
     measure: str | None = None
     unit: str | None = None
@@ -94,13 +94,13 @@ class Title:
     span: str = ""
     """The part of the year that the values cover."""
     lines: tuple[str, ...] = ()
-    """What each line says besides areas, periods and units. `measure` is one of them."""
+    """The text of each line without areas, periods and units. `measure` is one of these lines."""
     doubt: Period = NO_PERIOD
     """Another period that may be meant."""
     is_edition: bool = False
-    """It says when the table was made."""
+    """Whether the title says when the table was made."""
     is_forecast: bool = False
-    """It calls the values of its year a forecast or an estimate."""
+    """Whether the title calls the values of its year a forecast or an estimate."""
 
     def over(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
@@ -110,19 +110,19 @@ class Title:
 
 
 def split_unit(text: str) -> tuple[str, str | None]:
-    """Return a text without the unit that it names, `(บาท)` or `หน่วย: ไร่`, and this."""
-    found = _UNIT.search(narrow(text[:_LONGEST]))
-    if found is None:
+    """Split a text into its other words and the unit that it names, such as `(บาท)` or `หน่วย: ไร่`."""
+    match = _UNIT.search(narrow(text[:_LONGEST]))
+    if match is None:
         return text, None
-    return " ".join(f"{text[: found.start()]} {text[found.end() :]}".split()), found["called"] or found["known"]
+    return " ".join(f"{text[: match.start()]} {text[match.end() :]}".split()), match["called"] or match["known"]
 
 
 def shared_unit(values: Iterable[str]) -> str | None:
-    """Return the unit that is typed with each of some values, as in `6 แห่ง` or `ร้อยละ 3`."""
+    """Return the unit that all the cells include with their number, as in `6 แห่ง` or `ร้อยละ 3`."""
     units = set()
     for text in values:
-        if found := _WITH_UNIT.fullmatch(text):
-            units.add(found[1] or found[2])
+        if match := _WITH_UNIT.fullmatch(text):
+            units.add(match[1] or match[2])
         elif not says_nothing(text):
             return None
     return units.pop() if len(units) == 1 else None
@@ -131,8 +131,8 @@ def shared_unit(values: Iterable[str]) -> str | None:
 @lru_cache(maxsize=256)
 def multiplier(unit: str | None) -> int:
     """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
-    found = _TIMES.match(unit or "")
-    return scale_of(f"({found[0]} baht)") if found else 1
+    match = _TIMES.match(unit or "")
+    return scale_of(f"({match[0]} baht)") if match else 1
 
 
 @lru_cache(maxsize=1_024)
@@ -155,49 +155,53 @@ def is_percentage(text: str) -> bool:
 
 
 def is_unit(text: str) -> bool:
-    """Tell whether a text is nothing but a unit."""
+    """Return whether a text is nothing but a unit."""
     return _UNIT_ALONE.fullmatch(text) is not None
 
 
 def split_mark(text: str) -> tuple[str, str | None]:
-    """Return a year or value without the sign behind it that points to a note, and this."""
-    found = _MARK.search(text) if len(text) <= _LONGEST else None
-    if found is None:
+    """Split a year or value into its text and its trailing footnote mark, if it has one."""
+    match = _MARK.search(text) if len(text) <= _LONGEST else None
+    if match is None:
         return text, None
-    if (found["word"] or found["sign"]).lower() in _ESTIMATED:
-        return text[: found.start()], ESTIMATE
-    return text[: found.start()], ALWAYS if found["word"] or found["sign"].isalpha() else found["sign"]
+    if (match["word"] or match["sign"]).lower() in _ESTIMATED:
+        return text[: match.start()], ESTIMATE
+    return text[: match.start()], ALWAYS if match["word"] or match["sign"].isalpha() else match["sign"]
 
 
 def provisional(notes: Iterable[str]) -> set[str | int]:
     """Return the marks and the years that notes call provisional."""
-    found: set[str | int] = {ALWAYS, ESTIMATE}
+    marks: set[str | int] = {ALWAYS, ESTIMATE}
     for note in notes:
         first, *marked = _IN_NOTE.split(canonical(note))
         if re.search(_PROVISIONAL, first, re.IGNORECASE):
-            found.update(split_years(re.split("ณ |ที่มา", first)[0])[0])
-        for mark, words in zip(marked[::2], marked[1::2], strict=True):
-            if re.search(_PROVISIONAL, words, re.IGNORECASE):
-                found.add(mark)
-    return found
+            marks.update(split_years(re.split("ณ |ที่มา", first)[0])[0])
+        for mark, explanation in zip(marked[::2], marked[1::2], strict=True):
+            if re.search(_PROVISIONAL, explanation, re.IGNORECASE):
+                marks.add(mark)
+    return marks
 
 
 def read_titles(texts: Sequence[str]) -> Title:
-    """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
+    """Parse the title lines of a table.
+
+    If several lines name a measure, Thai lines are preferred, then lines with a table number or a unit, and then the
+    lowest line.
+    """
     measures: list[tuple[bool, bool, int, str]] = []
     unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
     additions: list[str] = []
     dated = _without_editions([canonical(text)[:_LONGEST] for text in texts])
     for number, text in enumerate(dated.texts):
-        rest, named = split_unit(CONTINUED.sub("", text))
-        unit = named or (text if is_unit(text) else unit)
+        rest, named_unit = split_unit(CONTINUED.sub("", text))
+        unit = named_unit or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
             as_of = Period(split_period(date[0])[0].year)
         if not text or is_note([text]) or is_unit(text):
             continue
-        called = _TABLE.match(rest)
-        rest = rest[called.end() :] if called else rest
-        base = _BASE_YEAR.findall(rest)  # It belongs to the name, and is not the year of the values.
+        table_prefix = _TABLE.match(rest)
+        rest = rest[table_prefix.end() :] if table_prefix else rest
+        base = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
         period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         undated, months = split_span(_AS_OF.sub("", text))
@@ -205,16 +209,18 @@ def read_titles(texts: Sequence[str]) -> Title:
             span, period = months, period if period.year else split_period(undated)[0]
         rest, after = split_division(_closed(rest))
         rest = _OF_AREA.sub(_without_area, rest).strip(" :,-")
-        is_publisher = is_office(rest) and not (called or named or after is not None)
+        is_publisher = is_office(rest) and not (table_prefix or named_unit or after is not None)
         if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
             after = " ".join(filter(None, (after, *split_division(ending[1]))))
         additions += filter(None, [_addition(after or "")])
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
-            measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
+            measures.append(
+                (not rest.isascii(), bool(table_prefix or named_unit), number, " ".join([*rest.split(), *base]))
+            )
     period = period if period.year else combined(period, as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
     measure = measure or next(iter(additions), None)
-    lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *additions]))
+    lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
     return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of), dated.is_forecast)
 
 
@@ -234,6 +240,8 @@ def _addition(text: str) -> str:
 
 
 class _Dated(NamedTuple):
+    """Title lines without the dates of their edition. The other fields are those of `Title`."""
+
     texts: list[str]
     doubt: Period
     is_edition: bool
@@ -243,38 +251,45 @@ class _Dated(NamedTuple):
 def _without_editions(texts: Sequence[str]) -> _Dated:
     """Remove the dates that are not the period of the values, such as the round of a forecast.
 
-    A date is an edition's if words such as `ปรับปรุง` introduce it. It is in doubt if it stands apart from the year of
-    the title, either in a forecast or among words that do not say what it is.
+    A date belongs to the edition if words such as `ปรับปรุง` (revised) introduce it. A date is doubtful if it is
+    separate from the year of the title, either in a forecast or among words that do not explain it.
     """
-    kept, doubt, is_edition = list(texts), NO_PERIOD, False
+    cleaned, doubt, is_edition = list(texts), NO_PERIOD, False
     is_forecast = any(_FORECAST.search(text) for text in texts if not is_note([text]))
     for number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
-        asides = [found.span() for found in _ASIDE.finditer(text) if not _BASE_YEAR.fullmatch(found[0])]
-        editions = [found for found in _EDITION.finditer(text) if begins_with_period(text[found.end() :])]
-        apart = [*asides, *_second_date(text)]
-        for start, end in [*asides, *((found.start(), len(text)) for found in editions[:1]), *apart, (0, len(text))]:
+        bracketed = [match.span() for match in _ASIDE.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
+        editions = [match for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
+        separate = [*bracketed, *_second_date(text)]
+        for start, end in [
+            *bracketed,
+            *((match.start(), len(text)) for match in editions[:1]),
+            *separate,
+            (0, len(text)),
+        ]:
             part, rest = _AS_OF.sub("", text[start:end]), f"{text[:start]} {text[end:]}".strip()
             period, words = split_period(part.strip("()"))
-            others = [split_period(_AS_OF.sub("", one))[0] for one in (*kept[:number], rest, *kept[number + 1 :])]
-            years = {one.year for one in others if one.year and not any(one[1:])}
-            is_introduced = any(start <= found.start() < min(end, start + 2) for found in editions)
+            others = [
+                split_period(_AS_OF.sub("", title))[0] for title in (*cleaned[:number], rest, *cleaned[number + 1 :])
+            ]
+            years = {other.year for other in others if other.year and not any(other[1:])}
+            is_introduced = any(start <= match.start() < min(end, start + 2) for match in editions)
             if not any(period) or not (any(period[1:]) or is_introduced):
                 continue
-            if is_introduced and (years or (start, end) in asides):
-                kept[number], is_edition = rest, True
+            if is_introduced and (years or (start, end) in bracketed):
+                cleaned[number], is_edition = rest, True
             elif is_introduced and any(period[1:]):
-                kept[number], doubt = without_months(text), period
+                cleaned[number], doubt = without_months(text), period
             elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
-                kept[number], doubt = rest or words, period
-            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in apart)):
-                kept[number] = rest if (start, end) in apart else without_months(text)
+                cleaned[number], doubt = rest or words, period
+            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate)):
+                cleaned[number] = rest if (start, end) in separate else without_months(text)
                 doubt = combined(period, Period(min(years)))
             else:
                 continue
             break
-    return _Dated(kept, doubt, is_edition, is_forecast)
+    return _Dated(cleaned, doubt, is_edition, is_forecast)
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:
@@ -287,5 +302,6 @@ def _is_area(text: str) -> bool:
     return locate(text, (PROVINCE,), ()).is_certain
 
 
-def _without_area(found: re.Match[str]) -> str:
-    return " " if found["province"] is None or is_province(found["province"]) else found[0]
+def _without_area(match: re.Match[str]) -> str:
+    """Return a space in place of a matched area, unless the supposed province does not exist."""
+    return " " if match["province"] is None or is_province(match["province"]) else match[0]

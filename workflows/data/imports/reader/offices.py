@@ -1,4 +1,4 @@
-"""Tells the figure of a district from that of an office which serves only a part of it.
+"""Distinguishes the figure of a district from that of an office which serves only a part of it.
 
 The civil register, for example, lists a district's office beside the municipalities that keep their own registers.
 Yearbooks list the same municipalities as parts of their district. The province's total shows which of the two is meant.
@@ -23,51 +23,57 @@ _OWN_REGISTER: Final = "ท้องถิ่น"
 
 
 def with_office_parts(
-    runs: list[Run], findings: list[Finding], incomplete: Collection[str | None], *, lists_offices: bool
+    rows: list[Run], findings: list[Finding], incomplete: Collection[str | None], *, lists_offices: bool
 ) -> list[Run]:
     """Mark the districts and tambons whose figures leave out a local government, except in `incomplete` provinces."""
-    locations = {run.subject.location for run in runs}
-    local = {one for one in locations if one.level is Level.LOCAL_GOVERNMENT and not one.area}
+    locations = {row.subject.location for row in rows}
+    local = {location for location in locations if location.level is Level.LOCAL_GOVERNMENT and not location.area}
     if not local and not lists_offices:
-        return runs
+        return rows
     by_province: defaultdict[str | None, list[Run]] = defaultdict(list)
-    for run in runs:
-        by_province[run.subject.location.province].append(run)
-    with_register = {one.province for one in local if (one.place or "").startswith(_OWN_REGISTER)}
+    for row in rows:
+        by_province[row.subject.location.province].append(row)
+    with_register = {location.province for location in local if (location.place or "").startswith(_OWN_REGISTER)}
     partial = set()
-    for province, own in by_province.items():
-        are_whole = _are_districts_whole(own, lists_offices=lists_offices)
-        is_worded = lists_offices or province in with_register
-        if province and province not in incomplete and (are_whole is False or (are_whole is None and is_worded)):
+    for province, province_rows in by_province.items():
+        are_whole = _are_districts_whole(province_rows, lists_offices=lists_offices)
+        has_register_labels = lists_offices or province in with_register
+        if (
+            province
+            and province not in incomplete
+            and (are_whole is False or (are_whole is None and has_register_labels))
+        ):
             partial.add(province)
-    shared = {_tambon_of(one) for one in locations if one.level is Level.TAMBON and not one.area}
+    shared = {_tambon_of(location) for location in locations if location.level is Level.TAMBON and not location.area}
     parts = {
-        one
-        for one in locations
-        if one.area and one.province in partial and (one.level is Level.DISTRICT or _tambon_of(one) in shared)
+        location
+        for location in locations
+        if location.area
+        and location.province in partial
+        and (location.level is Level.DISTRICT or _tambon_of(location) in shared)
     }
-    if first := next((run for run in runs if run.subject.location in parts), None):
+    if first := next((row for row in rows if row.subject.location in parts), None):
         findings.append(Finding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
-    return [_as_part(run) if run.subject.location in parts else run for run in runs]
+    return [_as_part(row) if row.subject.location in parts else row for row in rows]
 
 
-def _are_districts_whole(runs: Sequence[Run], *, lists_offices: bool) -> bool | None:
+def _are_districts_whole(rows: Sequence[Run], *, lists_offices: bool) -> bool | None:
     """Return whether a province's districts add up to it without its local governments. None means no evidence."""
     sums: defaultdict[object, defaultdict[Level | None, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
-    for subject, figures in runs:
+    for subject, figures in rows:
         level = subject.location.level
         for figure in figures if level is not Level.TAMBON else ():
             sums[subject.measure, subject.unit, figure.period][level] += figure.value or 0
-    alone = together = 0
+    votes_for_whole = votes_for_partial = 0
     for levels in sums.values():
         whole, districts, local = levels[Level.PROVINCE], levels[Level.DISTRICT], levels[Level.LOCAL_GOVERNMENT]
         if not whole or not districts:
             continue
         if whole == districts or (abs(whole - districts) <= _ROUNDING * whole < local):
-            alone += bool(local) or lists_offices
+            votes_for_whole += bool(local) or lists_offices
         elif (local and abs(whole - districts - local) <= _ROUNDING * whole) or (lists_offices and districts < whole):
-            together += 1
-    return alone > together if alone or together else None
+            votes_for_partial += 1
+    return votes_for_whole > votes_for_partial if votes_for_whole or votes_for_partial else None
 
 
 def _tambon_of(location: Location) -> tuple[str | None, str]:
@@ -76,9 +82,10 @@ def _tambon_of(location: Location) -> tuple[str | None, str]:
     return location.province, name.removeprefix("ตำบล").removeprefix("ต.")
 
 
-def _as_part(run: Run) -> Run:
-    subject = run.subject
+def _as_part(row: Run) -> Run:
+    """Add `WITHOUT_LOCAL` to the measure and the dimensions of a row."""
+    subject = row.subject
     measure = subject.measure and f"{subject.measure} {WITHOUT_LOCAL}"
     dimensions = dict(subject.dimensions)
     dimensions[OF_AREA] = f"{dimensions.get(OF_AREA, '')} {WITHOUT_LOCAL}".strip()
-    return Run(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), run.figures)
+    return Run(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), row.figures)

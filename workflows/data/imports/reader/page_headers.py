@@ -13,18 +13,21 @@ from workflows.imports.readers.page_headers import heading_cells
 from workflows.imports.readers.sheets import Row, Sheet, Value, shown
 from workflows.imports.readers.values.amounts import read_number
 
-_LONGEST_STEP: Final = 10  # years, as between censuses
+_LONGEST_STEP: Final = 10  # the gap between two censuses
 
 
 def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet, list[int]]:
-    """Complete each repeated header from the one before. Leave out lone rows of it, and return their numbers too."""
+    """Complete each repeated header from the previous one.
+
+    A single header row that is repeated alone is removed. Return the sheet and the numbers of the removed rows.
+    """
     header = [row for row in sheet.rows if row.number in header_rows]
     if not header:
         return sheet, []
     headings = [_texts(row) for row in header]
     known = {value for row in header for value in row.values if value is not None}
     known |= {shown(value) for value in known}
-    start = min((at for row in header for at in _periods(row)), default=0)
+    start = min((position for row in header for position in _periods(row)), default=0)
     top = header[-1].number
     rows: list[Row] = []
     left_out: list[int] = []
@@ -34,7 +37,7 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
         block = sheet.rows[index : index + len(header)]
         lacks_label = start > 0 and all(value is None or value in known for value in row.values[:start])
         if row.number > top and lacks_label and _continues(block, header):
-            header = [_with_labels(own, first, start) for own, first in zip(block, header, strict=True)]
+            header = [_with_labels(repeated, first, start) for repeated, first in zip(block, header, strict=True)]
             headings = [_texts(row) for row in header]
             known |= {value for row in header for value in row.values if value is not None}
             rows += header
@@ -43,7 +46,9 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
             rows.append(row)
         elif _repeats(block, headings):
             below = sheet.rows[index + len(header) : index + len(header) + 1]
-            rows += [_completed(own, first, [*block, *below]) for own, first in zip(block, header, strict=True)]
+            rows += [
+                _completed(repeated, first, [*block, *below]) for repeated, first in zip(block, header, strict=True)
+            ]
             index += len(header) - 1
         elif not _is_in_other_header(sheet, index) and any(_repeats([row], [texts]) for texts in headings):
             left_out.append(row.number)
@@ -59,12 +64,16 @@ def _texts(row: Row) -> dict[int, str]:
 
 def _periods(row: Row) -> dict[int, Period]:
     """Return the cells that are nothing but a period."""
-    cells = {at: split_period(split_mark(shown(value))[0]) for at, value in enumerate(row.values) if value is not None}
-    return {at: period for at, (period, rest) in cells.items() if any(period) and not rest}
+    cells = {
+        position: split_period(split_mark(shown(value))[0])
+        for position, value in enumerate(row.values)
+        if value is not None
+    }
+    return {position: period for position, (period, rest) in cells.items() if any(period) and not rest}
 
 
 def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
-    """Tell whether rows repeat a header, except that they have other periods in the place of its own."""
+    """Return whether rows repeat a header with different periods."""
     if len(rows) != len(header):
         return False
     before: list[Period] = []
@@ -73,10 +82,10 @@ def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
     for row, first in zip(rows, header, strict=True):
         old, headings = _periods(first), _texts(first)
         start = min(old, default=len(row.values))
-        if any(at < start and headings.get(at) != text for at, text in heading_cells(row)):
+        if any(position < start and headings.get(position) != text for position, text in heading_cells(row)):
             return False
         new = _periods(row) if old else {}
-        texts = {at: text for at, text in heading_cells(row) if at not in new}
+        texts = {position: text for position, text in heading_cells(row) if position not in new}
         if not texts.items() <= headings.items():
             return False
         before += old.values()
@@ -86,8 +95,11 @@ def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
 
 
 def _are_next_years(periods: Sequence[Period], before: Sequence[Period]) -> bool:
-    """Tell years from values that look like them: they adjoin those before, and advance in the same direction."""
-    old, new = ([*dict.fromkeys(period.year for period in some)] for some in (before, periods))
+    """Return whether numbers are years, and not values that look like years.
+
+    Years are close to those of the previous header and advance in the same direction.
+    """
+    old, new = ([*dict.fromkeys(period.year for period in header_periods)] for header_periods in (before, periods))
     steps = {later - year for year, later in pairwise(old)} or {1}
     if len(new) == 1:
         return new[0] - old[-1] in steps
@@ -98,33 +110,38 @@ def _are_next_years(periods: Sequence[Period], before: Sequence[Period]) -> bool
 def _with_labels(row: Row, first: Row, start: int) -> Row:
     """Fill the blank cells to the left of the periods."""
     cells = zip_longest(row.values, first.values[:start])
-    values: list[Value] = [heading if own is None else own for own, heading in cells]
+    values: list[Value] = [heading if cell is None else cell for cell, heading in cells]
     return row if values == list(row.values) else Row(row.number, values)
 
 
 def _repeats(rows: Sequence[Row], headings: Sequence[Mapping[int, str]]) -> bool:
-    """Tell whether rows say nothing but what the header says in the same columns, and that in several cells."""
+    """Return whether rows have several filled cells, all of which equal the header in the same column."""
     texts = [_texts(row) for row in rows]
-    is_same = all(own.items() <= first.items() for own, first in zip(texts, headings, strict=False))
+    is_same = all(cells.items() <= first.items() for cells, first in zip(texts, headings, strict=False))
     return is_same and len(rows) == len(headings) and sum(map(len, texts)) > 1
 
 
 def _is_in_other_header(sheet: Sheet, index: int) -> bool:
-    """Tell whether a row lacks values above or below it, as it does in the header of a different table."""
+    """Return whether a row lacks values above or below it, as it does in the header of another table."""
     near = (*sheet.rows[index - 1 : index], *sheet.rows[index + 1 : index + 2])
     return not all(_has_values(row) for row in near)
 
 
 def _has_values(row: Row) -> bool:
-    """A lone cell, such as the number of a page, also separates two rows from each other."""
+    """Return whether a row has numbers. A lone cell, such as a page number, counts too, as a separator."""
     filled = [value for value in row.values if value is not None]
     return len(filled) == 1 or any(read_number(value) is not None for value in filled[1:])
 
 
-def _completed(row: Row, first: Row, near: Sequence[Row]) -> Row:
+def _completed(row: Row, first: Row, nearby_rows: Sequence[Row]) -> Row:
     """Fill the blank cells of the columns that the page uses."""
-    width = max(at for one in near for at, value in enumerate(one.values, 1) if value is not None)
+    width = max(
+        position
+        for nearby_row in nearby_rows
+        for position, value in enumerate(nearby_row.values, 1)
+        if value is not None
+    )
     values: list[Value] = [
-        heading if own is None else own for own, heading in zip_longest(row.values, first.values[:width])
+        heading if cell is None else cell for cell, heading in zip_longest(row.values, first.values[:width])
     ]
     return row if values == list(row.values) else Row(row.number, values)

@@ -15,7 +15,7 @@ from workflows.imports.readers.values.years import CALLED, read_typed_year, spli
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
-"""The first month of a fiscal year, which is named after the year in which it ends."""
+"""Matches a heading that refers to quarters."""
 
 _MONTH_NAME: Final = (
     rf"{'|'.join(MONTHS)}|กรกฏาคม"
@@ -89,8 +89,10 @@ NO_PERIOD: Final = Period()
 @lru_cache(maxsize=4_096)
 def combined(*parts: Period, is_fiscal: bool = False) -> Period:
     """Join a year and a month or quarter from different cells. Earlier parts take precedence."""
-    finest = next((one for one in parts if one.month), None) or next((one for one in parts if one.quarter), NO_PERIOD)
-    year = next((one.year for one in parts if one.year), 0)
+    finest = next((part for part in parts if part.month), None) or next(
+        (part for part in parts if part.quarter), NO_PERIOD
+    )
+    year = next((part.year for part in parts if part.year), 0)
     if finest.year or not year:
         return finest
     return finest._replace(year=calendar_year_of_month(year, finest.month) if is_fiscal else year)
@@ -105,11 +107,14 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
     if (date := _AS_OF.search(text)) and (dated := split_years(text[: date.start()]))[0]:
         return Period(0 if dated[0][1:] else dated[0][0]), f"{dated[1]} {date[0]}".strip()
     for pattern in _NUMERIC:
-        if found := pattern.fullmatch(text):
-            return Period(_year(found["year"]), month=int(found["month"])), ""
-    quarters = {Period(_year(one["year"]), int(one["number"])) for one in _QUARTER.finditer(text)}
+        if match := pattern.fullmatch(text):
+            return Period(_year(match["year"]), month=int(match["month"])), ""
+    quarters = {
+        Period(_year(period_match["year"]), int(period_match["number"])) for period_match in _QUARTER.finditer(text)
+    }
     parts = quarters or {
-        Period(_year(one["year"]), month=month_of(one["name"].replace("ฏ", "ฎ")) or 0) for one in _MONTH.finditer(text)
+        Period(_year(period_match["year"]), month=month_of(period_match["name"].replace("ฏ", "ฎ")) or 0)
+        for period_match in _MONTH.finditer(text)
     }
     part = NO_PERIOD
     if len(parts) == 1:
@@ -123,16 +128,16 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
 def split_span(text: str) -> tuple[str, str]:
     """Return a text without the part of a year that it names, such as `(ม.ค.-มิ.ย.)`, and that part.
 
-    Twelve months are no part of a year, and neither are the months that explain a quarter.
+    A range of twelve months does not count as a part, and neither do the months that explain a quarter.
     """
-    found = _SPAN.search(text)
-    if found is None or (found["first"] and _QUARTER.search(text)):
+    match = _SPAN.search(text)
+    if match is None or (match["first"] and _QUARTER.search(text)):
         return text, ""
-    rest, span = f"{text[: found.start()].strip()} {text[found.end() :].strip()}".strip(), found[0]
-    if found["year"] and not split_years(rest)[0]:
-        rest = f"{rest} {_year(found['year'])}".strip()
-    if found["first"]:
-        is_whole = (month_of(found["last"]) or 0) % len(MONTHS) + 1 == month_of(found["first"])
+    rest, span = f"{text[: match.start()].strip()} {text[match.end() :].strip()}".strip(), match[0]
+    if match["year"] and not split_years(rest)[0]:
+        rest = f"{rest} {_year(match['year'])}".strip()
+    if match["first"]:
+        is_whole = (month_of(match["last"]) or 0) % len(MONTHS) + 1 == month_of(match["first"])
         span = "" if is_whole else re.sub(r" ?\d+ ?", "", span)  # All years share the name.
     return rest, span
 
@@ -149,8 +154,8 @@ def without_months(text: str) -> str:
 
 def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[Period, str]:
     """Read a cell of a period column, where `3` is a month or quarter and `6512` is December 2565."""
-    if found := _REGISTRY.fullmatch(text):
-        return Period(_year(f"25{found['year']}"), month=int(found["month"])), ""
+    if match := _REGISTRY.fullmatch(text):
+        return Period(_year(f"25{match['year']}"), month=int(match["month"])), ""
     if QUARTERS.search(heading) and re.fullmatch(r"[1-4](?:/\d+)?", text):
         return split_period(f"Q{text}")
     if re.fullmatch(_MM, text) and not QUARTERS.search(heading):
@@ -160,21 +165,21 @@ def period_in_column(text: str, heading: str, *, month_first: bool = False) -> t
 
 def periods_of_dates(periods: Iterable[Period]) -> dict[Period, Period]:
     """Map dates to the years or months that they represent, unless a month has several dates."""
-    days = {one for one in periods if one.day}
-    in_year = {(one.month, one.day) for one in days}
+    days = {period for period in periods if period.day}
+    in_year = {(period.month, period.day) for period in days}
     if len(in_year) == 1 and (len(days) > 1 or in_year <= {(1, 1), (12, 31)}):
-        return {one: Period(one.year) for one in days}
-    months = {one: one._replace(day=0) for one in days}
+        return {period: Period(period.year) for period in days}
+    months = {period: period._replace(day=0) for period in days}
     return months if len(set(months.values())) == len(days) else {}
 
 
 def runs_from_october(periods: Collection[Period]) -> bool:
     """Return whether the months of one year are listed from October into January, as in a fiscal year."""
-    months = list(dict.fromkeys(one.month for one in periods if one.month))
+    months = list(dict.fromkeys(period.month for period in periods if period.month))
     return months[:4] == [FIRST_FISCAL_MONTH, 11, 12, 1]
 
 
 def _year(digits: str | None) -> int:
-    if digits and int(digits) < _SHORT_BUDDHIST_FROM:  # Jan-22
+    if digits and int(digits) < _SHORT_BUDDHIST_FROM:  # a short Common Era year, as in Jan-22
         return 2000 + int(digits)
     return read_typed_year(digits or "") or 0

@@ -49,10 +49,10 @@ _IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 3
 _MEAN_DIGITS: Final = 4
 
 _BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
-_MOST_UNREADABLE: Final = 20  # cells or rows, up to which a table is read whatever it holds
+_MOST_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
 _TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)
-_MOST_TITLES: Final = 5  # rows
-_SAMPLE: Final = 20  # rows
+_MOST_TITLES: Final = 5
+_SAMPLE: Final = 20
 _MAIN: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
 _ALL: Final = _MAIN | {"ตะวันออก", "ตะวันตก"}
 _REGION_SAMPLE: Final = 100  # rows
@@ -61,22 +61,22 @@ _REGION_SAMPLE: Final = 100  # rows
 def own_lines(
     lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding], kind: str | None = None
 ) -> list[IndicatorLine]:
-    """Leave out the series of other areas. One finding replaces those of their rows."""
+    """Remove the series of other areas, and replace the findings for their rows with a single one."""
     others = [line for line in lines if file.is_elsewhere(line.location)]
     if not others:
         return list(lines)
     placed = (line for line in lines if line.area or line.location.within or not line.is_total)  # not mixed totals
-    own = [line for line in placed if not file.is_elsewhere(line.location)]
-    rows = {one.at for line in lines for one in line.figures.values()}
-    rows -= {one.at for line in own for one in line.figures.values()}
+    local_lines = [line for line in placed if not file.is_elsewhere(line.location)]
+    rows = {figure.at for line in lines for figure in line.figures.values()}
+    rows -= {figure.at for line in local_lines for figure in line.figures.values()}
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
-    findings[:] = [one for one in findings if one.at not in rows]
-    names = {one.area or one.place for one in (*file.left_out, *(line.location for line in others))}
+    findings[:] = [finding for finding in findings if finding.at not in rows]
+    names = {location.area or location.place for location in (*file.left_out, *(line.location for line in others))}
     findings.append(Finding(code=Code.OTHER_AREAS, kind=kind, text=str(len(names))))
     provinces = {line.location.province for line in others}
-    if not own and len(provinces) == 1 and (province := provinces.pop()):
+    if not local_lines and len(provinces) == 1 and (province := provinces.pop()):
         findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
-    return own
+    return local_lines
 
 
 def yearly_lines(
@@ -86,11 +86,11 @@ def yearly_lines(
     result = [line for line in lines if line.frequency is Frequency.YEAR]
     yearly = {(line.measure, line.unit, line.location): line for line in reversed(result)}
     incomplete: set[int] = set()
-    for line in (one for one in lines if one.frequency is not Frequency.YEAR):
+    for line in (line for line in lines if line.frequency is not Frequency.YEAR):
         key = (line.measure, line.unit, line.location)
         stated = yearly[key].values if key in yearly else {}
         years: defaultdict[int, list[Figure]] = defaultdict(list)
-        for figure in (one for one in line.in_order() if one.value is not None):
+        for figure in (figure for figure in line.in_order() if figure.value is not None):
             year = figure.period.reporting_year(is_fiscal=line.is_fiscal)
             if stated.get(year) is None:
                 years[year].append(figure)
@@ -106,13 +106,13 @@ def yearly_lines(
                 yearly[key] = replace(line, frequency=Frequency.YEAR, figures={})
                 result.append(yearly[key])
             yearly[key].figures[Period(year)] = _of_year(year, figures, method)
-    if named := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
-        findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=named))
+    if years_text := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
+        findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=years_text))
     return result
 
 
 def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
-    """Ask once for all amounts and once for all rates, because rates must not be added."""
+    """Ask how to get a yearly value, once for amounts and once for rates, which must not be added."""
     subject, method = ("amounts", SUM) if is_additive(line) else ("rates", MEAN)
     is_once_a_year = len({period[1:] for period in line.figures}) == 1
     proposal = Choice(
@@ -129,14 +129,16 @@ def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
 
 def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
     used = figures[-1:] if method == LAST else figures
-    value = sum((one.value for one in used if one.value), Decimal(0))
+    value = sum((figure.value for figure in used if figure.value), Decimal(0))
     value = Decimal(f"{value / len(used):.{_MEAN_DIGITS}f}") if method == MEAN else value
-    return used[0]._replace(period=Period(year), value=value, is_provisional=any(one.is_provisional for one in used))
+    return used[0]._replace(
+        period=Period(year), value=value, is_provisional=any(figure.is_provisional for figure in used)
+    )
 
 
 @dataclass(frozen=True, slots=True)
 class IndicatorList:
-    """The series of a file, what is odd about them, and how the file was read."""
+    """The series of a file, the findings about them, and how the file was read."""
 
     lines: Sequence[IndicatorLine]
     findings: Sequence[Finding]
@@ -158,9 +160,9 @@ def read_indicators(
 ) -> IndicatorList:
     """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
 
-    With `for_plan`, the result holds only yearly values of the importing unit. `without_subject` has the keys of the
-    subjects to leave out of the names, and `other_provinces` is the proposal for that choice. The other arguments are
-    those of `read_projects`.
+    With `for_plan`, the result holds only yearly values of the importing unit. `said` maps column keys to the fields
+    that the user chose. `without_subject` has the keys of the subjects to leave out of the names, and `other_provinces`
+    is the default for reading or skipping other provinces. The other arguments are the same as for `read_projects`.
 
     Raises:
         FileUnreadable: The file has no such table; `reason` says why.
@@ -172,24 +174,26 @@ def read_indicators(
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
         file.without_subject = without_subject
-        wanted = chosen(interpreter.given, Aspect.OTHER_PROVINCES) or other_provinces
-        file.is_only_own = for_plan or wanted == "skip"
+        other_provinces_choice = chosen(interpreter.given, Aspect.OTHER_PROVINCES) or other_provinces
+        file.is_only_own = for_plan or other_provinces_choice == "skip"
 
         def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[Run]:
-            is_only_table = len(tables) == sum(bool(one.rows) for one in opened.sheets) == 1
-            own: list[Finding] = []
-            runs = list(SheetReader(sheet, file, own, is_only_table=is_only_table).runs(tables))
-            if _is_understood(runs, for_plan=for_plan):
-                findings += own
-                return runs
-            interpreter.roles.update(dict.fromkeys((run.at for run in runs), RowRole.REJECTED))
+            is_only_table = len(tables) == sum(bool(other_sheet.rows) for other_sheet in opened.sheets) == 1
+            sheet_findings: list[Finding] = []
+            rows = list(SheetReader(sheet, file, sheet_findings, is_only_table=is_only_table).runs(tables))
+            if _is_understood(rows, for_plan=for_plan):
+                findings += sheet_findings
+                return rows
+            interpreter.roles.update(dict.fromkeys((row.at for row in rows), RowRole.REJECTED))
             return []
 
-        runs, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
-        lines = build_series(file.with_default_area(runs), findings)
-        cut = {one.province for one in file.left_out}  # The parts of their totals were not all read.
-        whole = [one for one in lines if one.location.level is Level.PROVINCE or one.location.province not in cut]
-        findings += check_values(whole, interpreter)
+        rows, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
+        lines = build_series(file.with_default_area(rows), findings)
+        partly_read = {location.province for location in file.left_out}  # The parts of their totals were not all read.
+        checkable = [
+            line for line in lines if line.location.level is Level.PROVINCE or line.location.province not in partly_read
+        ]
+        findings += check_values(checkable, interpreter)
         if for_plan:
             lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
             lines = [replace(line, issue=file.issues.get(line.at, "")) for line in lines]
@@ -200,29 +204,29 @@ def read_indicators(
         return Reading(lines, group_duplicates(findings))
 
     source = open_file(content) if isinstance(content, bytes) else content
-    found = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
-    tables = next(tables for lines, tables in passes if lines is found.lines)
-    return IndicatorList(found.lines, found.findings, found.interpretation, tables)
+    reading = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
+    tables = next(tables for lines, tables in passes if lines is reading.lines)
+    return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)
 
 
-def _is_understood(runs: Sequence[Run], *, for_plan: bool) -> bool:
+def _is_understood(rows: Sequence[Run], *, for_plan: bool) -> bool:
     """Return False if many cells that were taken for values hold text or nothing, and few hold numbers.
 
     A plan may list its indicators before it has any values.
     """
-    figures = [figure for run in runs for figure in run.figures]
+    figures = [figure for row in rows for figure in row.figures]
     numbers = sum(figure.value is not None for figure in figures)
     texts = Counter(figure.text for figure in figures if figure.value is None)
     unreadable = sum(count for text, count in texts.items() if missing_reason(text) is None)
     if unreadable > _MOST_UNREADABLE:
         return numbers >= unreadable
-    return bool(numbers) or for_plan or len(runs) <= _MOST_UNREADABLE
+    return bool(numbers) or for_plan or len(rows) <= _MOST_UNREADABLE
 
 
 def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, proposal: str) -> bool:
     """Decide whether to keep only the importing unit's series, in a file that also has those of other provinces."""
     areas = {line.location for line in lines}
-    is_mixed = any(one.province and file.is_elsewhere(one) for one in areas) and any(map(file.is_own, areas))
+    is_mixed = any(area.province and file.is_elsewhere(area) for area in areas) and any(map(file.is_own, areas))
     if not is_mixed and not file.left_out:
         return False
     aspect = Aspect.OTHER_PROVINCES
@@ -235,8 +239,8 @@ def _named(
 ) -> list[IndicatorLine]:
     """Let the user name the measure of each sheet that does not name it."""
     names = {}
-    for sheet, at in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
-        source = CellRef(sheet, at.row, 0)
+    for sheet, place in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
+        source = CellRef(sheet, place.row, 0)
         proposal = Choice(
             aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=Origin.ASSUMED, source=source
         )
@@ -244,7 +248,7 @@ def _named(
         if name and name != NONE:
             names[sheet] = name
         else:
-            findings.append(Finding(code=Code.MISSING, at=at, field=MEASURE))
+            findings.append(Finding(code=Code.MISSING, at=place, field=MEASURE))
     return [
         line if line.measure else replace(line, measure=names.get(line.at.sheet), name=names.get(line.at.sheet))
         for line in lines
@@ -252,6 +256,7 @@ def _named(
 
 
 def _detect(sheet: Sheet) -> list[Table]:
+    """Find the tables of a sheet, after joining split titles and completing repeated page headers."""
     sheet = _with_joined_titles(sheet)
     tables = _find_tables(sheet)
     if not tables or tables[0].span:
@@ -277,21 +282,23 @@ def _with_joined_titles(sheet: Sheet) -> Sheet:
 
 
 def _find_tables(sheet: Sheet) -> list[Table]:
+    """Find tables by their headings, or else by guessing. Tables that are side by side are separated."""
     tables = _BY_HEADINGS.detect(sheet)
     if not tables:
         return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))
-    starts = _further_label_columns([one for one in tables if one.header_rows == tables[0].header_rows])
+    starts = _further_label_columns([table for table in tables if table.header_rows == tables[0].header_rows])
     starts = starts or _repeated_headings(tables[0])
     if not starts:
         return _with_titles(sheet, tables)
-    found = []
+    side_tables = []
     for start, stop in pairwise([0, *starts, max(len(row.values) for row in sheet.rows)]):
         rows = (Row(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
         side = replace(sheet, rows=[row for row in rows if any(value is not None for value in row.values)])
-        found += [
-            replace(one, sheet=sheet, span=range(start, stop)) for one in _with_titles(side, _BY_HEADINGS.detect(side))
+        side_tables += [
+            replace(table, sheet=sheet, span=range(start, stop))
+            for table in _with_titles(side, _BY_HEADINGS.detect(side))
         ]
-    return found
+    return side_tables
 
 
 def _with_whole_header(table: Table) -> Table:
@@ -312,25 +319,32 @@ def _with_whole_header(table: Table) -> Table:
 
 def _further_label_columns(tables: Sequence[Table]) -> list[int]:
     """Return where further tables begin beside the first: at labels after which the years start again."""
-    years = {one.at: one.field for table in tables for one in table.columns if (one.field or "").startswith(OF_YEAR)}
+    years = {
+        column.at: column.field
+        for table in tables
+        for column in table.columns
+        if (column.field or "").startswith(OF_YEAR)
+    }
     rows = tables[0].rows[:_SAMPLE]
     starts = []
     for before, after in pairwise(sorted(years)):
         if years[after] == years[min(years)]:
             between = range(before + 1, after)
             starts += [
-                at
-                for at in between
-                if sum(at < len(row.values) and _is_text(row.values[at]) for row in rows) * 3 >= len(rows) > 0
+                position
+                for position in between
+                if sum(position < len(row.values) and _is_text(row.values[position]) for row in rows) * 3
+                >= len(rows)
+                > 0
             ][:1]
     return starts
 
 
 def _repeated_headings(table: Table) -> list[int]:
     """Return where the headings start again, as they do when a long list is printed in two halves."""
-    columns = [one for one in table.columns if one.heading]
-    pairs = [(one.heading, after.heading) for one, after in pairwise(columns)]
-    if not pairs or len(set(pairs[0])) == 1 or not any(one.field in LABELS for one in columns[:2]):
+    columns = [column for column in table.columns if column.heading]
+    pairs = [(column.heading, after.heading) for column, after in pairwise(columns)]
+    if not pairs or len(set(pairs[0])) == 1 or not any(column.field in LABELS for column in columns[:2]):
         return []
     return [columns[index].at for index, pair in enumerate(pairs) if index and pair == pairs[0]]
 
@@ -340,16 +354,16 @@ def _is_text(value: Value) -> bool:
 
 
 def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
-    """Give further tables their titles of several cells, such as a province on the left and a unit on the right."""
+    """Recognize titles of several cells above later tables, such as a province and a unit in one row."""
     indexes = {row.number: index for index, row in enumerate(sheet.rows)}
     for number in range(1, len(tables)):
         before, table = tables[number - 1], tables[number]
         first, end = indexes[before.header_rows[-1]] + 1, indexes[table.header_rows[0]]
         rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MOST_TITLES) : end]))][::-1]
         titles = [
-            (CellRef(sheet.name, row.number, at), tidy(shown(value)))
+            (CellRef(sheet.name, row.number, position), tidy(shown(value)))
             for row in rows
-            for at, value in enumerate(row.values)
+            for position, value in enumerate(row.values)
             if value is not None
         ]
         if len(titles) > len(rows):
@@ -389,16 +403,23 @@ TABLES: Final = replace(_BY_HEADINGS, detect=_detect)
 
 
 def with_full_regions(sheet: Sheet) -> Sheet:
-    """Complete the rows and columns that list all main regions. Alone, a word such as `กลาง` can mean a size."""
+    """Add `ภาค` (region) to the names in rows and columns that list all main regions.
+
+    Elsewhere, a word such as `กลาง` can mean "medium" instead of "Central".
+    """
     top = sheet.rows[:_REGION_SAMPLE]
     rows = {row.number for row in top if _lists_regions(row.values)}
-    columns = {at for at, cells in enumerate(zip_longest(*(row.values for row in top))) if _lists_regions(cells)}
+    columns = {
+        position for position, cells in enumerate(zip_longest(*(row.values for row in top))) if _lists_regions(cells)
+    }
     if not rows and not columns:
         return sheet
 
     def completed(row: Row) -> Row:
         cells = enumerate(row.values)
-        return Row(row.number, [_full(one) if row.number in rows or at in columns else one for at, one in cells])
+        return Row(
+            row.number, [_full(cell) if row.number in rows or position in columns else cell for position, cell in cells]
+        )
 
     return replace(sheet, rows=list(map(completed, sheet.rows)))
 

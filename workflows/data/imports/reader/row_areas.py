@@ -26,7 +26,7 @@ from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)")
 _ELSEWHERE: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
-_MOST_IN_SUBTOTAL: Final = 0.8  # of a table's provinces
+_MOST_IN_SUBTOTAL: Final = 0.8  # the share of a table's provinces that a subtotal can cover
 _RANK: Final = {level: rank for rank, level in enumerate((*Level, None))}
 
 
@@ -40,16 +40,16 @@ class RowArea(NamedTuple):
 
 
 class RowAreas:
-    """Follows the rows of a table from top to bottom."""
+    """Tracks the current area while the rows of a table are read from top to bottom."""
 
     def __init__(self, layout: Layout, whole: Location, provinces: tuple[str, ...]) -> None:
         self.layout, self.whole = layout, whole
         self._provinces = (whole.province,) if whole.province else provinces
         self._all_provinces = self._provinces
-        self._district = whole.district  # whose tambons follow
-        self._block: Location | None = None  # named by a heading row
+        self._district = whole.district  # the district whose tambons follow
+        self._block: Location | None = None  # the area that the last heading row named
         self._last = whole
-        self._parent = whole.area  # of the local governments that follow
+        self._parent = whole.area  # the area that contains the local governments which follow
         self._summed: dict[Location, None] = {}  # the provinces since the last total
         self._are_totals_below: bool | None = None
 
@@ -80,40 +80,47 @@ class RowAreas:
         """Return the area of a row, or None if its area columns are empty."""
         if not self.layout.areas:
             return RowArea(self._last)
-        found: Location | None = None
+        location: Location | None = None
         before, part = ("", ""), ""
-        for at in (at for at in self.layout.areas if at in labels):
-            text, field = canonical(labels[at]), self.layout.labels[at]
-            named = _with_code(self.find(text, field), labels.get(self.layout.codes.get(at, -1)), beside=found)
+        for position in (position for position in self.layout.areas if position in labels):
+            text, field = canonical(labels[position]), self.layout.labels[position]
+            named = _with_code(self.find(text, field), labels.get(self.layout.codes.get(position, -1)), beside=location)
             is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
-            is_repeat = at in self.layout.translations and (part or (found and (found.is_certain or not named.area)))
-            if is_repeat or (found and (is_translation or field == AREA_CODE) and not named.is_certain):
+            is_repeat = position in self.layout.translations and (
+                part or (location and (location.is_certain or not named.area))
+            )
+            if is_repeat or (location and (is_translation or field == AREA_CODE) and not named.is_certain):
                 continue
-            if not named.is_certain:  # One tambon is called รวมไทยพัฒนา.
+            # Check the name first, because the tambon รวมไทยพัฒนา begins with "total".
+            if not named.is_certain:
                 if TOTAL.fullmatch(text) or _WHOLE.fullmatch(text):
-                    return self.of_total(text, field, found)._replace(part=part)
+                    return self.of_total(text, field, location)._replace(part=part)
                 if (PART.fullmatch(text) and "อื่น" not in text) or (not named.level and text in self.layout.nested):
                     part = f"{part} {text}".strip()
                     continue
-            if found and _is_no_smaller(named, found):
-                if named.area == found.area is not None or field == before[1] or field not in (OF_DISTRICT, OF_TAMBON):
+            if location and _is_no_smaller(named, location):
+                if (
+                    named.area == location.area is not None
+                    or field == before[1]
+                    or field not in (OF_DISTRICT, OF_TAMBON)
+                ):
                     continue  # a translation, or the region that follows from the province
-                level = Level.TAMBON if field == OF_TAMBON else found.level
+                level = Level.TAMBON if field == OF_TAMBON else location.level
                 named = (
-                    Location(None, level, f"{found.place} {text}", found.within)
-                    if found.place
+                    Location(None, level, f"{location.place} {text}", location.within)
+                    if location.place
                     else Location(place=text)
                 )
-            found, before = self._placed(named, field, found), (text, field)
-        if part and not found:
-            found = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
-        return RowArea(found, part=part) if found else None
+            location, before = self._placed(named, field, location), (text, field)
+        if part and not location:
+            location = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
+        return RowArea(location, part=part) if location else None
 
-    def of_total(self, text: str, field: str = PLACE, beside: Location | None = None) -> RowArea:
+    def of_total(self, text: str, field: str = PLACE, adjacent_area: Location | None = None) -> RowArea:
         """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
         total = TOTAL.fullmatch(text)
-        words = total or _WHOLE.fullmatch(text)
-        name = ((words["of"] if words else None) or "").strip().removeprefix("ทั้ง")
+        match = total or _WHOLE.fullmatch(text)
+        name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
         district, block = self._district, self._block
         self._district = self.whole.district
@@ -121,23 +128,25 @@ class RowAreas:
         if self._are_totals_below is None:
             self._are_totals_below = bool(summed)
         if named.is_certain:
-            found = named
-        elif beside and not (OF_ALL.search(text) and beside.level in ABOVE_PROVINCE):
-            found = of_code(beside.province) if "จังหวัด" in text and beside.province else beside
+            location = named
+        elif adjacent_area and not (OF_ALL.search(text) and adjacent_area.level in ABOVE_PROVINCE):
+            location = of_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
         elif _ELSEWHERE.search(text):
             around = (block, self._subtotal(text, summed), self.whole)
-            found = next((one for one in around if one and one.level in ABOVE_PROVINCE), Location())
+            location = next(
+                (candidate for candidate in around if candidate and candidate.level in ABOVE_PROVINCE), Location()
+            )
         elif "จังหวัด" in text and (province := (block or self.whole).province):
-            found = of_code(province)
-        elif text == "จังหวัด" and len(self._provinces) == 1:  # compared with ประเทศ
-            found = of_code(self._provinces[0])
+            location = of_code(province)
+        elif text == "จังหวัด" and len(self._provinces) == 1:  # "province", compared with the country
+            location = of_code(self._provinces[0])
         elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not OF_ALL.search(text):
-            found = of_code(district)
+            location = of_code(district)
         elif block and (block.province or (self._has_subtotals and not OF_ALL.search(text))):
-            found = block
+            location = block
         else:
-            found = (total and self._subtotal(text, summed)) or self.whole
-        self._last = found if any(found) else Location(place=text)
+            location = (total and self._subtotal(text, summed)) or self.whole
+        self._last = location if any(location) else Location(place=text)
         return RowArea(self._last, total is not None)
 
     def _subtotal(self, text: str, summed: list[Location]) -> Location | None:
@@ -148,20 +157,26 @@ class RowAreas:
 
     @cached_property
     def _province_count(self) -> int:
-        named = (locate(text, (PROVINCE,), ()) for at in self.layout.areas for text in self.layout.cells.texts(at))
-        return len({one.area for one in named if one.level is Level.PROVINCE})
+        named = (
+            locate(text, (PROVINCE,), ())
+            for position in self.layout.areas
+            for text in self.layout.cells.texts(position)
+        )
+        return len({location.area for location in named if location.level is Level.PROVINCE})
 
     @cached_property
     def _has_subtotals(self) -> bool:
         return self.layout.cells.count_totals(self.layout.areas) > 1
 
-    def _placed(self, named: Location, field: str, beside: Location | None) -> Location:
+    def _placed(self, named: Location, field: str, adjacent_area: Location | None) -> Location:
         """Give an area without a code its level and the area around it, and apply it to the rows below."""
         if named.level is None and field in (REGION, LOCAL):
             named = named._replace(level=Level.REGION if field == REGION else Level.LOCAL_GOVERNMENT)
         if named.area is None and named.within is None and named.level is not Level.REGION:
             around = self._parent if named.level else (self._block or self.whole).area
-            named = named._replace(within=None if field == OF_PROVINCE else beside.area if beside else around)
+            named = named._replace(
+                within=None if field == OF_PROVINCE else adjacent_area.area if adjacent_area else around
+            )
         self._enter(named)
         if named.area is None and field == OF_PROVINCE:
             self._provinces = ()
@@ -170,6 +185,7 @@ class RowAreas:
         return named
 
     def _enter(self, location: Location) -> None:
+        """Make an area the current one, so that the names in the following rows are looked up within it."""
         self._last, self._parent = location, location.area or self._parent
         if location.level is Level.PROVINCE and location.area:
             self._provinces, self._district = (location.area,), None
@@ -181,7 +197,7 @@ class RowAreas:
 
 
 def _with_code(named: Location, code: str | None, *, beside: Location | None) -> Location:
-    """Let a code stand in for an unknown or misspelt name, if it lies in the area beside it."""
+    """Use the code in place of an unknown or misspelt name, if its area lies in `adjacent_area`."""
     if code is None or named.is_certain or TOTAL.fullmatch(named.place or ""):
         return named
     area = of_code(canonical(code))
@@ -190,4 +206,5 @@ def _with_code(named: Location, code: str | None, *, beside: Location | None) ->
 
 
 def _is_no_smaller(area: Location, other: Location) -> bool:
+    """Return whether `area` has at least the level of `other`, a recognized province or smaller area."""
     return other.is_certain and other.level not in ABOVE_PROVINCE and _RANK[area.level] <= _RANK[other.level]

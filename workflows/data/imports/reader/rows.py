@@ -60,10 +60,10 @@ from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 from workflows.imports.readers.values.scales import in_unit
 
 _AS_SHOWN: Final = Context(prec=15)
-"""The digits that Excel keeps: those behind them are the noise of its arithmetic."""
+"""Excel keeps 15 significant digits. Any further digits are floating-point noise."""
 _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
 _BARE_MARK: Final = re.compile(r"\d/|\**")
-_Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and the key of their run
+_Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and grouping key
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
 
@@ -74,34 +74,40 @@ class Labels:
         self._rows = rows
         self._last: dict[int, str] = {}
 
-    def begin_group(self, at: int, text: str, layout: Layout) -> None:
+    def begin_group(self, position: int, text: str, layout: Layout) -> None:
         """Apply the label of a row without values to the rows below it."""
-        self._last |= {at: text} | {other: "" for other in layout.sublabels if other > at}
+        self._last |= {position: text} | {other: "" for other in layout.sublabels if other > position}
 
     def of_row(self, cells: Cells, layout: Layout) -> dict[int, str]:
         """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
         labels: dict[int, str] = {}
         is_new = is_typed = False
-        last = max((at for at in cells.texts if layout.labels.get(at, SOURCE) not in (SOURCE, STATUS)), default=-1)
-        for at, field in layout.labels.items():
+        last = max(
+            (position for position in cells.texts if layout.labels.get(position, SOURCE) not in (SOURCE, STATUS)),
+            default=-1,
+        )
+        for position, field in layout.labels.items():
             if field == NUMBER:
                 continue
-            text = self._rows.text(cells, at, field)
-            if text is None and at not in cells.texts and field != STATUS and at not in layout.indented:
-                continues = not is_new and (field in (UNIT, SOURCE) or (at < last and not is_typed))
-                if at in layout.written_once and not any(map(TOTAL.fullmatch, cells.texts.values())):
+            text = self._rows.text(cells, position, field)
+            if text is None and position not in cells.texts and field != STATUS and position not in layout.indented:
+                continues = not is_new and (field in (UNIT, SOURCE) or (position < last and not is_typed))
+                if position in layout.written_once and not any(map(TOTAL.fullmatch, cells.texts.values())):
                     continues = True
-                is_required = field in (MEASURE, YEAR) and not (is_typed and at in layout.sublabels)
-                text = self._last.get(at) if continues or is_required else None
-            if field in (MEASURE, DIMENSION) or at in layout.areas:
-                text = text or (cells.texts[at] if cells.texts.get(at, "").startswith("ไม่") else None)  # ไม่ระบุ
-                is_new = is_new or (text or "") != self._last.get(at)
-                is_typed = is_typed or at in cells.texts
-            is_typed = is_typed or (at + 1 in layout.sublabels and at in cells.texts)
-            is_only_total = at + 1 in layout.sublabels and all(map(GRAND_TOTAL.fullmatch, layout.cells.samples[at]))
-            self._last[at] = "" if is_only_total else text or ""
+                is_required = field in (MEASURE, YEAR) and not (is_typed and position in layout.sublabels)
+                text = self._last.get(position) if continues or is_required else None
+            if field in (MEASURE, DIMENSION) or position in layout.areas:
+                # "ไม่ระบุ" (unspecified) is a label.
+                text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
+                is_new = is_new or (text or "") != self._last.get(position)
+                is_typed = is_typed or position in cells.texts
+            is_typed = is_typed or (position + 1 in layout.sublabels and position in cells.texts)
+            is_only_total = position + 1 in layout.sublabels and all(
+                map(GRAND_TOTAL.fullmatch, layout.cells.samples[position])
+            )
+            self._last[position] = "" if is_only_total else text or ""
             if text:
-                labels[at] = text
+                labels[position] = text
         return labels
 
 
@@ -111,24 +117,26 @@ def join_wrapped(rows: Sequence[Cells], layout: Layout, interpreter: Interpreter
     joined: list[Cells] = []
     for row in rows:
         joined.append(row)
-        at, rest = next(iter(row.texts.items()))
-        if len(joined) == 1 or at in layout.figures or not rest.startswith(_CONJUNCTIONS):
+        position, rest = next(iter(row.texts.items()))
+        if len(joined) == 1 or position in layout.figures or not rest.startswith(_CONJUNCTIONS):
             continue
         above = joined[-2]
-        start = max((one for one in columns if one <= at and one in above.texts), default=None)
-        kept, dropped = (above, row) if layout.figures.keys().isdisjoint(row.texts) else (row, above)
+        start = max((column for column in columns if column <= position and column in above.texts), default=None)
+        retained, dropped = (above, row) if layout.figures.keys().isdisjoint(row.texts) else (row, above)
         if start is None or layout.figures.keys() & dropped.texts or interpreter.chosen_role(dropped.at):
             continue
         label = {start: f"{above.texts[start]} {rest}"}
-        texts = {one: text for one, text in row.texts.items() if one != at} | {**above.texts} | label
-        values = {**dropped.values, **kept.values, **label}
-        joined[-2:] = [replace(kept, texts=dict(sorted(texts.items())), values={one: values[one] for one in texts})]
+        texts = {column: text for column, text in row.texts.items() if column != position} | {**above.texts} | label
+        values = {**dropped.values, **retained.values, **label}
+        joined[-2:] = [
+            replace(retained, texts=dict(sorted(texts.items())), values={column: values[column] for column in texts})
+        ]
         interpreter.roles[dropped.at] = RowRole.HEADING
     return joined
 
 
 class _Row(NamedTuple):
-    """What the labels of a row say."""
+    """The parsed labels of a row."""
 
     words: tuple[tuple[str | None, str], ...]
     """The parts of the measure's full name, each with its dimension if it has one."""
@@ -161,22 +169,22 @@ class SheetReader:
         self._labels = Labels(self._rows)
         self._parent = ""  # the last measure, of which rows such as ชาย are parts
         self._outer = ""  # the last label that is not nested
-        self._year = 0  # of the last row, for the months below it
-        self._row_area: Location | None = None  # named in the column of the measures
+        self._year = 0  # the year of the last row, which applies to the months below it
+        self._row_area: Location | None = None  # an area that is named in the column of the measures
         self._period: Period | None = None
         self._season, self._span = NO_PERIOD, ""
-        self._dated: dict[object, list[_Dated]] = {}  # of the last row, which most rows repeat
+        self._dated: dict[object, list[_Dated]] = {}  # cached for the last row's period, which most rows share
         self._subjects: dict[object, Subject] = {}
         self._comparisons: set[object] = set()
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
         """Yield the values of each row."""
-        read = []
-        for table in (one for one in tables if not _lists_projects(one)):
+        parsed_tables = []
+        for table in (table for table in tables if not _lists_projects(table)):
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
             if layout.figures:
-                read.append(
+                parsed_tables.append(
                     (
                         table,
                         layout,
@@ -197,16 +205,17 @@ class SheetReader:
         self._file.titles += titles
         areas = None
         pages: list[_Page] = []
-        for table, layout, rows in read:
+        for table, layout, rows in parsed_tables:
             areas = self._begin(table, layout, areas)
             self._findings += layout.findings
             self._note_issues(rows, layout)
-            runs = list(self._of_table(table, rows, areas, titles))
-            pages.append(_Page(table, layout, self._title, runs, self._context.keys))
+            value_rows = list(self._of_table(table, rows, areas, titles))
+            pages.append(_Page(table, layout, self._title, value_rows, self._context.keys))
         for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit)):
             yield from self._described(list(group))
 
     def _of_table(self, table: Table, rows: Sequence[Cells], areas: RowAreas, titles: Collection[str]) -> Iterator[Run]:
+        """Yield the values of a table, and apply its heading rows to the rows below them."""
         for cells in join_wrapped(rows, areas.layout, self._file.interpreter):
             role = self._file.interpreter.chosen_role(cells.at)
             if role is RowRole.HEADING:
@@ -219,33 +228,35 @@ class SheetReader:
     def _described(self, pages: Sequence[_Page]) -> list[Run]:
         """Decide the subject and the units once for the printed pages that share a title."""
         table, layout, title, _runs, _keys = pages[0]
-        runs = [run for page in pages for run in page.runs]
-        if not runs:
+        value_rows = [value_row for page in pages for value_row in page.runs]
+        if not value_rows:
             return []
         description = Description(table, layout, title, self._file, self._context)
-        runs = description.with_units(description.with_subject(runs))
+        value_rows = description.with_units(description.with_subject(value_rows))
         keys = dict.fromkeys([*description.keys, *(key for page in pages for key in page.keys)])
-        if any(run.subject.location == UNSTATED for run in runs):
-            key, runs = self._context.with_chosen_area(table, runs)
+        if any(value_row.subject.location == UNSTATED for value_row in value_rows):
+            key, value_rows = self._context.with_chosen_area(table, value_rows)
             keys[key] = None
-        rows = (min(table.header_rows, default=1), runs[-1].at.row)
+        rows = (min(table.header_rows, default=1), value_rows[-1].at.row)
         self._file.tables.append(TableFacts(self._sheet.name, *rows, list(keys), description.subject_key))
-        incomplete = {one.province for one in self._file.left_out}
-        return with_office_parts(runs, self._findings, incomplete, lists_offices=layout.lists_offices)
+        incomplete = {location.province for location in self._file.left_out}
+        return with_office_parts(value_rows, self._findings, incomplete, lists_offices=layout.lists_offices)
 
     def _names_area(self, text: str) -> bool:
         return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
 
-    def _begin(self, table: Table, layout: Layout, before: RowAreas | None) -> RowAreas:
+    def _begin(self, table: Table, layout: Layout, previous_areas: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
         title = read_titles(table.above)
-        known = self._title if before else self._context.first_title(table, self._of_sheet)
-        continues = title.measure in (None, known.measure)
+        inherited = self._title if previous_areas else self._context.first_title(table, self._of_sheet)
+        continues = title.measure in (None, inherited.measure)
         if not continues:
-            known, self._group, self._labels, self._parent = self._of_sheet, Title(), Labels(self._rows), ""
-        elif self._group.measure == known.measure or any(title.period):
+            inherited, self._group, self._labels, self._parent = self._of_sheet, Title(), Labels(self._rows), ""
+        elif self._group.measure == inherited.measure or any(title.period):
             self._group = Title()
-        title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
+        title = self._context.with_sheet_period(
+            title.over(inherited), self._of_sheet.period, is_fiscal=layout.is_fiscal
+        )
         self._title, self._period, self._dated = title, None, {}
         self._subjects, self._comparisons = {}, set()
         self._context.begin(table, title)
@@ -253,29 +264,39 @@ class SheetReader:
         stated = self._context.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
         whole = self._context.whole(layout, stated)
-        if before and continues and before.whole == whole:
-            before.layout = layout
-            return before
+        if previous_areas and continues and previous_areas.whole == whole:
+            previous_areas.layout = layout
+            return previous_areas
         return RowAreas(layout, whole, self._file.provinces)
 
     def _is_heading(self, cells: Cells, areas: RowAreas, titles: Collection[str]) -> bool:
         """Apply a row that only names the area, period, measure or unit of those below. Return whether it is one."""
         layout = areas.layout
-        texts = {at: text for at, text in cells.texts.items() if layout.labels.get(at) != NUMBER} or cells.texts
-        at, text = next(iter(texts.items()))
+        texts = {
+            position: text for position, text in cells.texts.items() if layout.labels.get(position) != NUMBER
+        } or cells.texts
+        position, text = next(iter(texts.items()))
         # A further label to the right of the values may be a translation.
-        others = (other for other, said in texts.items() if other != at and (said != text or text[0].isdigit()))
+        others = (
+            other
+            for other, other_text in texts.items()
+            if other != position and (other_text != text or text[0].isdigit())
+        )
         if any(other in layout.figures or other < max(layout.figures) for other in others):
-            return at in layout.figures and _repeats_years(texts, layout)
+            return position in layout.figures and _repeats_years(texts, layout)
         title = read_titles([text])
         name = CONTINUED.sub("", text)
-        named = locate(name, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(name)
+        named = (
+            locate(name, (DISTRICT, PROVINCE), self._file.provinces)
+            if position not in layout.areas
+            else areas.find(name)
+        )
         is_area = named.is_certain and not text.isdecimal()
         names_group = title.measure or (title.period.year and layout.labels and not layout.has_years)
-        if at in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
+        if position in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
             return False
         if is_area:
-            is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and at in layout.areas
+            is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and position in layout.areas
             if is_district_row or named.level in (Level.TAMBON, Level.LOCAL_GOVERNMENT):
                 return name != text
             areas.begin_block(named)
@@ -286,36 +307,39 @@ class SheetReader:
             and text not in titles
         ):
             areas.begin_block(mentioned)
-        self._begin_group(title, cells, at, layout, is_title=text in titles)
+        self._begin_group(title, cells, position, layout, is_title=text in titles)
         return True
 
-    def _begin_group(self, title: Title, cells: Cells, at: int, layout: Layout, *, is_title: bool) -> None:
+    def _begin_group(self, title: Title, cells: Cells, position: int, layout: Layout, *, is_title: bool) -> None:
         """Apply the measure, unit or period of a heading row to the rows below it."""
-        text = CONTINUED.sub("", cells.texts[at])
+        text = CONTINUED.sub("", cells.texts[position])
         title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
         if title.lines[1:] and not is_title and title.lines != self._title.lines:
             title = replace(title, measure=" ".join(title.lines))
-        has_sublabels = at + 1 in layout.sublabels and not is_title and not any(title.period)
-        if title.measure and (has_sublabels or (layout.labels.get(at) == MEASURE and not is_title)):
-            self._labels.begin_group(at, text, layout)
+        has_sublabels = position + 1 in layout.sublabels and not is_title and not any(title.period)
+        if title.measure and (has_sublabels or (layout.labels.get(position) == MEASURE and not is_title)):
+            self._labels.begin_group(position, text, layout)
             self._parent = text
             if has_sublabels:
                 return
-        if title.period.year and layout.labels.get(at) == YEAR and at + 1 in layout.sublabels:
-            self._labels.begin_group(at, text, layout)
+        if title.period.year and layout.labels.get(position) == YEAR and position + 1 in layout.sublabels:
+            self._labels.begin_group(position, text, layout)
         self._year = 0 if title.period.year else self._year
         self._group = title.over(Title(period=self._group.period) if title.measure else self._group)
         if title.measure and not is_title:
             if layout.of(MEASURE):
                 self._findings.append(unused_row(cells.at, [text]))
-            elif not title.unit and at in layout.areas:
+            elif not title.unit and position in layout.areas:
                 self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
 
     def _of_row(self, cells: Cells, table: Table, areas: RowAreas, role: RowRole | None) -> Iterator[Run]:
+        """Yield the values of one row, and record its role and any findings."""
         layout = areas.layout
         labels = self._labels.of_row(cells, layout)
-        total = next((text for at in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(at, ""))), "")
-        if total and not layout.areas:  # merged over the labels
+        total = next(
+            (text for position in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(position, ""))), ""
+        )
+        if total and not layout.areas:  # The cell that says "total" is merged across the label columns.
             labels |= dict.fromkeys(layout.of(MEASURE, DIMENSION), "") | dict.fromkeys(
                 layout.of(MEASURE, DIMENSION)[:1], total
             )
@@ -324,65 +348,80 @@ class SheetReader:
             area = RowArea(province_in(cells.texts[layout.cells.offices]))
         if role is RowRole.TOTAL and (area is None or area.location.level is None):
             area = areas.of_total("รวม")
-        when = self._row_period(cells, labels, layout)
+        dating = self._row_period(cells, labels, layout)
         if area and not layout.has_area_headings and self._file.passes_over(area.location):
             self._roles[cells.at] = RowRole.REJECTED
             return
-        if area is None or when is None or not (labels or total or not layout.labels):
+        if area is None or dating is None or not (labels or total or not layout.labels):
             is_total = any(map(TOTAL.fullmatch, labels.values()))
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
-        of_row, is_year_total, row_mark = when
+        row_period, is_year_total, row_mark = dating
         row = self._row(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
-        where = row.location
-        if not where.is_certain and where != UNSTATED and (where.place or where.guessed_from) and not area.is_total:
-            code = Code.AREA_GUESSED if where.area else Code.UNKNOWN_AREA
+        location = row.location
+        if (
+            not location.is_certain
+            and location != UNSTATED
+            and (location.place or location.guessed_from)
+            and not area.is_total
+        ):
+            code = Code.AREA_GUESSED if location.area else Code.UNKNOWN_AREA
             self._findings.append(
-                Finding(code=code, at=cells.at, field="area", text=where.guessed_from or where.place or "")
+                Finding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
             )
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
-        yield from self._runs(cells, table, layout, row, (of_row, row_mark))
+        yield from self._runs(cells, table, layout, row, (row_period, row_mark))
 
     def _runs(
-        self, cells: Cells, table: Table, layout: Layout, row: _Row, when: tuple[Period, str | None]
+        self, cells: Cells, table: Table, layout: Layout, row: _Row, dating: tuple[Period, str | None]
     ) -> Iterator[Run]:
-        of_row, row_mark = when
-        typed = (cells.texts[at] for at in layout.figures if at in cells.texts)
+        """Yield the figures of a row, grouped by subject. `dating` is the row's period and footnote mark."""
+        row_period, row_mark = dating
+        typed = (cells.texts[position] for position in layout.figures if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
-        runs: dict[object, Run] = {}
-        when_key = (of_row, self._group.period, row.span)
-        if when_key not in self._dated:
-            self._dated = {when_key: list(self._dated_columns(table, layout, of_row, row.span))}
-        for group, column, period, span, key in self._dated[when_key]:
-            if key not in runs:
+        value_rows: dict[object, Run] = {}
+        period_key = (row_period, self._group.period, row.span)
+        if period_key not in self._dated:
+            self._dated = {period_key: list(self._dated_columns(table, layout, row_period, row.span))}
+        for group, column, period, span, key in self._dated[period_key]:
+            if key not in value_rows:
                 subject = self._known_subject(row, column, layout, span)
-                runs[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
-            subject, figures = runs[key]
-            filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
-            for at in filled or group[:1]:
-                value, mark = self._value(cells, at, period, subject.unit)
-                if at in layout.comparisons and self._is_repeated((at, period, subject, value)):
+                value_rows[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
+            subject, figures = value_rows[key]
+            filled = (
+                [position for position in group if not _BARE_MARK.fullmatch(cells.texts.get(position, ""))]
+                if group[1:]
+                else group
+            )
+            for position in filled or group[:1]:
+                value, mark = self._value(cells, position, period, subject.unit)
+                if position in layout.comparisons and self._is_repeated((position, period, subject, value)):
                     continue
                 is_forecast = self._title.is_forecast and period.year == self._title.period.year
                 marks = (period.year, mark, row_mark, column.mark, ESTIMATE if is_forecast else None)
                 is_provisional = not self._marks.isdisjoint(marks)
-                text = cells.texts.get(at, "") if value is None else ""
-                figures.append(Figure(cells.at, at, period, value, is_provisional, ESTIMATE in marks, row.source, text))
-        yield from (run for run in runs.values() if run.figures)
+                text = cells.texts.get(position, "") if value is None else ""
+                figures.append(
+                    Figure(cells.at, position, period, value, is_provisional, ESTIMATE in marks, row.source, text)
+                )
+        yield from (value_row for value_row in value_rows.values() if value_row.figures)
 
     def _is_repeated(self, comparison: object) -> bool:
-        """Tell whether an earlier row had this figure of a larger area beside it too."""
+        """Record a larger area's figure, and return whether an earlier row already had it."""
         is_repeated = comparison in self._comparisons
         self._comparisons.add(comparison)
         return is_repeated
 
-    def _dated_columns(self, table: Table, layout: Layout, of_row: Period, row_span: str) -> Iterator[_Dated]:
+    def _dated_columns(self, table: Table, layout: Layout, row_period: Period, row_span: str) -> Iterator[_Dated]:
+        """Yield each group of value columns with the period that it has in the current row."""
         for group in layout.groups:
             column = layout.figures[group[0]]
-            own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
-            period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            by_precedence = (
+                (column.period, row_period) if group[0] in layout.year_columns else (row_period, column.period)
+            )
+            period = combined(*by_precedence, self._group.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
                 self._period = self._period or self._context.period(table, self._title)
                 period = combined(period, self._period, is_fiscal=layout.is_fiscal)
@@ -391,11 +430,11 @@ class SheetReader:
 
     def _note_issues(self, rows: Sequence[Cells], layout: Layout) -> None:
         """Record the development issue of each row. An empty cell repeats the one above it."""
-        for at in layout.issue_columns[:1]:
+        for position in layout.issue_columns[:1]:
             issue = ""
             for cells in rows:
-                if at in cells.texts:
-                    issue = self._rows.text(cells, at, ISSUE) or ""
+                if position in cells.texts:
+                    issue = self._rows.text(cells, position, ISSUE) or ""
                 self._file.issues[cells.at] = issue
 
     def _row_period(
@@ -403,31 +442,32 @@ class SheetReader:
     ) -> tuple[Period, bool, str | None] | None:
         """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
         parts, is_total = [], False
-        mark = next((split_mark(labels[at])[1] for at in layout.of(STATUS) if at in labels), None)
-        for at, known in layout.periods.items():
-            text = canonical(labels.get(at, ""))
-            period, rest, own_mark = known.get(text) or (*split_period(text), None)
+        mark = next((split_mark(labels[position])[1] for position in layout.of(STATUS) if position in labels), None)
+        for position, parsed_periods in layout.periods.items():
+            text = canonical(labels.get(position, ""))
+            period, rest, own_mark = parsed_periods.get(text) or (*split_period(text), None)
             is_whole = bool(TOTAL.fullmatch(rest) or _WHOLE_YEAR.fullmatch(rest))
-            needs_year = layout.labels[at] == YEAR and at not in layout.sublabels
+            needs_year = layout.labels[position] == YEAR and position not in layout.sublabels
             if not any(period) and (needs_year or (text and not is_whole)):
                 return None
             if any(map(str.isalpha, rest)) and not is_whole:
-                self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(at)))
+                self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(position)))
             parts.append(period)
             is_total, mark = is_total or is_whole, mark or own_mark
         if not parts:
             return NO_PERIOD, False, mark
-        self._year = next((one.year for one in parts if one.year and not any(one[1:])), self._year)
+        self._year = next((part.year for part in parts if part.year and not any(part[1:])), self._year)
         period = combined(*parts, Period(self._year), is_fiscal=layout.is_fiscal)
         return None if layout.has_dated_rows and not period.year else (period, is_total, mark)
 
     def _row(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _Row:
+        """Read the name, dimensions, unit, area and source from the labels of a row."""
         words: list[tuple[str | None, str]] = []
         location = area.location
-        unit = stated_unit = next((labels[at] for at in layout.of(UNIT) if at in labels), None)
-        for at, text in labels.items():
-            field = layout.labels[at]
-            if field not in (MEASURE, DIMENSION, LOCAL) or at in layout.areas or not text:
+        unit = stated_unit = next((labels[position] for position in layout.of(UNIT) if position in labels), None)
+        for position, text in labels.items():
+            field = layout.labels[position]
+            if field not in (MEASURE, DIMENSION, LOCAL) or position in layout.areas or not text:
                 continue
             name = text
             if layout.nested and canonical(text) not in layout.nested:
@@ -442,13 +482,13 @@ class SheetReader:
             name, named_unit = (name, None) if stated_unit else split_unit(name)
             unit = named_unit or unit
             if name:
-                words.append((None if field == MEASURE and not _is_part(name) else layout.names[at], name))
+                words.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
         words += [(OF_AREA, area.part)] if area.part else []
         is_total = area.is_total or any(
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
         )
-        source = next((labels[at] for at in layout.of(SOURCE) if at in labels), None)
-        span = "".join(split_span(labels.get(at, ""))[1] for at in layout.periods)
+        source = next((labels[position] for position in layout.of(SOURCE) if position in labels), None)
+        span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods)
         return _Row(tuple(words), unit, location, is_total, source, span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
@@ -472,8 +512,9 @@ class SheetReader:
         return subject._replace(location=self._context.moved(column.location or row.location))
 
     def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
-        of_column = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))
-        words = [*row.words, *(one for one in of_column if one[1])]
+        """Combine a row's labels, a column's heading and the titles above them into a subject."""
+        column_words = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))
+        words = [*row.words, *(one for one in column_words if one[1])]
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
         words += [(OF_YEAR_PART, span)] if span else []
@@ -485,7 +526,7 @@ class SheetReader:
         texts = (text for dimension, text in words if dimension != OF_YEAR_PART or text not in start)
         measure = " ".join([start, *texts]).strip()
         headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
-        label = _without_repeat(name, of_column[0][1], layout)
+        label = _without_repeat(name, column_words[0][1], layout)
         return Subject(
             measure=measure or None,
             name=label or above or None,
@@ -500,24 +541,31 @@ class SheetReader:
             label=label,
         )
 
-    def _value(self, cells: Cells, at: int, period: Period, unit: str | None) -> tuple[Decimal | None, str | None]:
+    def _value(
+        self, cells: Cells, position: int, period: Period, unit: str | None
+    ) -> tuple[Decimal | None, str | None]:
         """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
-        value, mark = in_unit(cells.values.get(at), multiplier(unit)), None
+        value, mark = in_unit(cells.values.get(position), multiplier(unit)), None
         if type(value) is int:
             return Decimal(value), None
         number = read_number(value)
         if number is None and isinstance(value, str):
             value, mark = split_mark(value.strip())
             number = read_number(value.removesuffix(unit or "").removeprefix("ร้อยละ"))
-        if number is None and not says_nothing(cells.values.get(at)):
+        if number is None and not says_nothing(cells.values.get(position)):
             field = f"values.{period.text}"
-            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
+            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[position]))
         return number and _AS_SHOWN.plus(number), mark
 
 
 def _lists_projects(table: Table) -> bool:
     """Return whether a table names projects. A column that counts them does not."""
-    cells = [row.values[at] for at in table.of_field(OF_PROJECTS) for row in table.rows if at < len(row.values)]
+    cells = [
+        row.values[position]
+        for position in table.of_field(OF_PROJECTS)
+        for row in table.rows
+        if position < len(row.values)
+    ]
     filled = [cell for cell in cells if not says_nothing(cell)]
     return bool(table.of_field(OF_PROJECTS)) and 2 * sum(read_number(cell) is not None for cell in filled) <= len(
         filled
@@ -525,14 +573,16 @@ def _lists_projects(table: Table) -> bool:
 
 
 def _without_repeat(name: str, heading: str, layout: Layout) -> str:
-    """Remove a column's heading from the end of a name that begins with it, unless it tells columns apart."""
-    is_repeat = heading and name.startswith(heading) and all(one.measure == heading for one in layout.figures.values())
+    """Remove a column's heading from the end of a name that begins with it, unless the headings differ."""
+    is_repeat = (
+        heading and name.startswith(heading) and all(column.measure == heading for column in layout.figures.values())
+    )
     return name.removesuffix(f" {heading}") if is_repeat else name
 
 
 def _season(stated: Period, layout: Layout) -> Period:
     """Return the month or quarter of a title if the table compares it across years, and is not just dated by it."""
-    years = {one.period.year for one in layout.figures.values()}
+    years = {column.period.year for column in layout.figures.values()}
     is_compared = not stated.year or years == {stated.year - 1, stated.year}
     return stated._replace(year=0) if is_compared and not stated.day and not layout.of(MONTH) else NO_PERIOD
 
@@ -540,15 +590,15 @@ def _season(stated: Period, layout: Layout) -> Period:
 def _span(title: Title, layout: Layout) -> str:
     """Return the part of a year in a title, if the table has only that year and the one that it is compared with."""
     years = (0, title.period.year - 1, title.period.year)
-    fits = all(one.period.year in years and not one.span for one in layout.figures.values())
+    fits = all(column.period.year in years and not column.span for column in layout.figures.values())
     return title.span if fits and not layout.has_dated_rows else ""
 
 
 def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:
     """Return whether a row gives the years of the header again, as `(2022)` below `2565`."""
     return all(
-        at in layout.figures and split_period(text)[0].year == layout.figures[at].period.year > 0
-        for at, text in texts.items()
+        position in layout.figures and split_period(text)[0].year == layout.figures[position].period.year > 0
+        for position, text in texts.items()
     )
 
 

@@ -17,11 +17,11 @@ SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
 OF_COLUMN, OF_AREA, OF_YEAR_PART = "column", "area_part", "year_part"
 """The other dimensions that have no heading."""
-_MOST_DUPLICATES: Final = 10  # that are reported one by one
+_MOST_DUPLICATES: Final = 10  # More duplicates than this are reported as one finding.
 
 
 class Subject(NamedTuple):
-    """What a value measures."""
+    """The measure, dimensions, unit and area to which a value belongs."""
 
     measure: str | None
     """The name together with the values of all dimensions."""
@@ -49,7 +49,7 @@ class Figure(NamedTuple):
     is_estimate: bool = False
     source: str | None = None
     text: str = ""
-    """What a cell without a number says."""
+    """The text of a cell that has no number."""
 
 
 class Run(NamedTuple):
@@ -60,7 +60,7 @@ class Run(NamedTuple):
 
     @property
     def at(self) -> Place:
-        """The row."""
+        """The sheet and row that contain the cells."""
         return self.figures[0].at
 
 
@@ -80,7 +80,7 @@ class IndicatorLine:
     frequency: Frequency
     is_fiscal: bool
     is_total: bool
-    """The file labels it as a total of areas, months or a dimension."""
+    """Whether the file labels the series as a total of areas, months or a dimension."""
     source: str | None
     label: str = ""
     """The name without the subject of the table."""
@@ -105,87 +105,93 @@ class IndicatorLine:
     @property
     def values(self) -> dict[int, Decimal | None]:
         """The values of whole years, by year of the common era."""
-        return {one.period.year: one.value for one in self._years()}
+        return {figure.period.year: figure.value for figure in self._years()}
 
     @property
     def provisional(self) -> list[int]:
         """The whole years whose values are provisional."""
-        return [one.period.year for one in self._years() if one.is_provisional]
+        return [figure.period.year for figure in self._years() if figure.is_provisional]
 
     def in_order(self) -> list[Figure]:
         """Return the figures from the earliest to the latest."""
         return [self.figures[period] for period in sorted(self.figures)]
 
     def _years(self) -> list[Figure]:
-        return [one for one in self.in_order() if one.period.year] if self.frequency is Frequency.YEAR else []
+        return [figure for figure in self.in_order() if figure.period.year] if self.frequency is Frequency.YEAR else []
 
 
-def build_series(runs: Sequence[Run], findings: list[Finding]) -> list[IndicatorLine]:
+def build_series(rows: Sequence[Run], findings: list[Finding]) -> list[IndicatorLine]:
     """Group the figures. A period that occurs again goes into a further series, and is reported."""
     lines: list[IndicatorLine] = []
-    known: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
+    lines_by_key: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     repeats: defaultdict[object, int] = defaultdict(int)
-    for subject, figures in _separate_sections(runs):
+    for subject, figures in _separate_sections(rows):
         key = _key(subject)
         for figure in figures:
             period = figure.period
-            same = known[key, period.frequency]
+            matching = lines_by_key[key, period.frequency]
             index = 0
-            if same and (first := same[0].figures.get(period)):
-                if subject.is_total != same[0].is_total and first.value == figure.value:
+            if matching and (first := matching[0].figures.get(period)):
+                if subject.is_total != matching[0].is_total and first.value == figure.value:
                     continue  # the total of a group with one member
                 findings.append(Finding(code=Code.DUPLICATE, at=first.at, other=figure.at, kind="indicator"))
                 index = repeats[key, period] = repeats[key, period] + 1
-            if index == len(same):
-                same.append(_line(subject, figure))
-                lines.append(same[-1])
-            same[index].figures[period] = figure
+            if index == len(matching):
+                matching.append(_line(subject, figure))
+                lines.append(matching[-1])
+            matching[index].figures[period] = figure
     return lines
 
 
 def group_duplicates(findings: Iterable[Finding]) -> list[Finding]:
     """Report many duplicates once for each cause: repeated columns, repeated rows or repeated sheets."""
     groups: defaultdict[object, list[Finding]] = defaultdict(list)
-    for one in dict.fromkeys(findings):
-        if one.code is Code.DUPLICATE and one.at and one.other:
-            groups[one.at == one.other, one.at.sheet == one.other.sheet].append(one)
+    for finding in dict.fromkeys(findings):
+        if finding.code is Code.DUPLICATE and finding.at and finding.other:
+            groups[finding.at == finding.other, finding.at.sheet == finding.other.sheet].append(finding)
         else:
-            groups[one].append(one)
+            groups[finding].append(finding)
     for group in groups.values():
         if len(group) > _MOST_DUPLICATES:
             group[:] = [replace(group[0], kind="indicators", text=f"{len(group):,}")]
-    return [one for group in groups.values() for one in group]
+    return [finding for group in groups.values() for finding in group]
 
 
 def _key(subject: Subject) -> tuple[str | None, ...]:
-    where = subject.location
-    return canonical(subject.measure or ""), subject.unit, where.area, where.place, where.within
+    location = subject.location
+    return canonical(subject.measure or ""), subject.unit, location.area, location.place, location.within
 
 
-def _separate_sections(runs: Sequence[Run]) -> Iterable[Run]:
-    """Make a dimension of the headings under which the same label has different values or classifies other measures."""
-    if len({subject.sections for subject, _figures in runs}) <= 1:
-        return runs
+def _separate_sections(rows: Sequence[Run]) -> Iterable[Run]:
+    """Add section headings as a dimension where they are needed to distinguish series.
+
+    They are needed if the same label has different values, or belongs to different measures, under different headings.
+    """
+    if len({subject.sections for subject, _figures in rows}) <= 1:
+        return rows
     seen: dict[object, tuple[tuple[str, ...], Decimal]] = {}
     first: dict[object, Subject] = {}
     needed: defaultdict[str | None, set[int]] = defaultdict(set)
-    for subject, figures in runs:
+    for subject, figures in rows:
         key = _key(subject)
-        known = first.setdefault(key, subject)
-        others = {known.sections} if known.dimensions and known.name != subject.name else set()
-        for one in figures:
-            if one.value is None:
+        first_subject = first.setdefault(key, subject)
+        others = {first_subject.sections} if first_subject.dimensions and first_subject.name != subject.name else set()
+        for figure in figures:
+            if figure.value is None:
                 continue
-            sections, value = seen.setdefault((key, one.period), (subject.sections, one.value))
-            if value != one.value:
+            sections, value = seen.setdefault((key, figure.period), (subject.sections, figure.value))
+            if value != figure.value:
                 others.add(sections)
         for sections in others - {subject.sections}:
-            needed[subject.measure].add(next(at for at, text in enumerate(sections) if text != subject.sections[at]))
-    return (Run(_in_section(subject, needed[subject.measure]), figures) for subject, figures in runs)
+            needed[subject.measure].add(
+                next(level for level, text in enumerate(sections) if text != subject.sections[level])
+            )
+    return (Run(_in_section(subject, needed[subject.measure]), figures) for subject, figures in rows)
 
 
 def _in_section(subject: Subject, levels: set[int]) -> Subject:
-    section = " ".join(dict.fromkeys(subject.sections[at] for at in sorted(levels, reverse=True))).strip()
+    """Add the headings at these levels to a subject's measure and dimensions."""
+    section = " ".join(dict.fromkeys(subject.sections[level] for level in sorted(levels, reverse=True))).strip()
     if not section:
         return subject
     measure = f"{section} {subject.measure or ''}".strip()

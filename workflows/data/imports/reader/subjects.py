@@ -18,7 +18,7 @@ _QUANTITY: Final = (
     r"|ต่อ(?:ไร่|เนื้อที่|พื้นที่))*"
 )
 _QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
-"""What any subject can have, so that it names no measure by itself."""
+"""Generic quantities, such as area or price, which do not name a measure without a subject."""
 _GENERIC: Final = re.compile(
     r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|สถานการณ์|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
     r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
@@ -29,7 +29,7 @@ _NO_SUBJECT: Final = re.compile(
     r"(?:(?:ภาพ)?รวม|ทั้งหมด|หน้า|ใหม่|เดิม|แก้ไข|ปรับปรุง|ล่าสุด|ดิบ|หลัก|สำเนา(?:ของ)?|รายชื่อ|รายการ|รายละเอียด|แบบ|ฟอร์ม|แผ่น(?:งาน)?"
     r"|บัญชี|ทะเบียน|ต้นฉบับ|นำเข้า(?=ข้อมูล)|ข้อมูล|ตาราง|กราฟ|แผน|ชุด|ส่วน|ที่|ต่อ|[\d\s().-])+"
 )
-"""What people call their sheets."""
+"""Generic sheet names, such as "copy" or "latest", which name no subject."""
 _SHEET_NUMBER: Final = re.compile(r"^[a-z]?[\d.-]+[ _]*(?=[ก-๙])|\(\d+\)$", re.IGNORECASE)
 _PLAN: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|ยุทธศาสตร์|ประเด็น|เป้าประสงค์|เป้าหมาย|ผลการดำเนินงาน")
 _SECTORS: Final = re.compile(
@@ -38,7 +38,7 @@ _SECTORS: Final = re.compile(
 _DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
 _LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
-_SHORTEST: Final = 2  # letters
+_SHORTEST: Final = 2
 
 
 def is_quantity(label: str) -> bool:
@@ -48,13 +48,13 @@ def is_quantity(label: str) -> bool:
 
 def subject_of(lines: Iterable[str], labels: Collection[str]) -> str:
     """Return what the lines of a title add to the labels of the table."""
-    repeated = {_stem(found[0]) for label in labels for found in _QUANTITIES.finditer(label)}
+    repeated = {_stem(match[0]) for label in labels for match in _QUANTITIES.finditer(label)}
     is_listed = any(map(is_quantity, labels))  # The title then lists quantities, also those of other tables.
     parts = []
     for line in lines:
         placeless = _IN_PROVINCE.sub(_without_province, _LEVELS.sub(" ", line))
         marked = _QUANTITIES.sub(
-            lambda found: "\0" if is_listed or _stem(found[0]) in repeated else found[0], placeless
+            lambda match: "\0" if is_listed or _stem(match[0]) in repeated else match[0], placeless
         )
         text = _GENERIC.sub("", _DANGLING.sub(" ", _GENERIC.sub("", marked))).strip(" :,-")
         if (
@@ -90,8 +90,10 @@ def subject_of_sheet(lines: Iterable[str], labels: Collection[str], provinces: t
     """Return what the name of a sheet says besides its number, its area and its months."""
     names = (_SHEET_NUMBER.sub("", split_span(line)[0]) for line in lines)
     words = " ".join(names).replace("_", " ").split()
-    kept = (word for word in words if word.isdecimal() or not locate(word, (DISTRICT, PROVINCE), provinces).is_certain)
-    return subject_of([" ".join(kept)], labels)
+    remaining = (
+        word for word in words if word.isdecimal() or not locate(word, (DISTRICT, PROVINCE), provinces).is_certain
+    )
+    return subject_of([" ".join(remaining)], labels)
 
 
 def name_with_subject(label: str, subject: str) -> str:
@@ -99,12 +101,15 @@ def name_with_subject(label: str, subject: str) -> str:
     return label if plain_heading(subject) in plain_heading(label) else f"{label} ({subject})"
 
 
-def _without_province(found: re.Match[str]) -> str:
-    """Thai has no space after a name, so further words can follow it."""
-    words = found[1]
-    return next((f" {words[end:]}" for end in range(len(words), 0, -1) if is_province(words[:end])), found[0])
+def _without_province(match: re.Match[str]) -> str:
+    """Remove a province's name from a match. Thai has no space after a name, so other words can follow."""
+    words = match[1]
+    return next((f" {words[end:]}" for end in range(len(words), 0, -1) if is_province(words[:end])), match[0])
 
 
 def _stem(quantity: str) -> str:
-    """Titles abbreviate the headings, and use either of the two words for an area."""
+    """Return the stem by which a quantity in a title is compared with one in a heading.
+
+    Titles abbreviate the headings, and use either of the two Thai words for "area".
+    """
     return quantity.lower().replace("พื้นที่", "เนื้อที่")[:4] if not quantity.isascii() else quantity.lower().split()[-1]
