@@ -53,12 +53,15 @@ class Comparison:
             self.changes.zeros_before_area += 1
         if (cells := self._cells.get(target)) is None:
             cells = self._cells[target] = dict(self.history.series[target.id])
-        versions, seen = cells.get(one.period, ()), self._seen[target]
+        versions = cells.get(one.period, ())
+        seen = self._seen[target]
         new = self._version(one, target, len(versions) + 1)
         earlier = seen.get(one.period, ())
         seen[one.period] = reported = (new,)
         current = current_of(versions) if versions else None
-        outcome, before, source = Outcome.NEW, None, ""
+        outcome = Outcome.NEW
+        before = None
+        source = ""
         if current is not None:
             repeated = self._repeated(new, earlier) if earlier else None
             seen[one.period] = earlier if repeated else earlier + reported
@@ -106,11 +109,13 @@ class Comparison:
     def _outcome(self, new: Version, current: Version, versions: Sequence[Version]) -> Outcome:
         """Return the outcome of a new version for a period that already has a current version."""
         batches = self.history.batches
-        source, current_source = batches[new.batch_id].key, batches[current.batch_id].key
+        source = batches[new.batch_id].key
+        current_source = batches[current.batch_id].key
         same_content = _content(new) == _content(current)
         repeats = same_content and source in {"", current_source}
         if self._origin.channel == Channel.MANUAL:  # a person can also correct just the citation
-            origin, cited = self._origin, batches[current.batch_id]
+            origin = self._origin
+            cited = batches[current.batch_id]
             same_citation = (origin.url, origin.published_on) == (cited.url, cited.published_on) and not origin.note
             same_citation &= text_key(batches[new.batch_id].source) in {"", text_key(cited.source)}
             return Outcome.UNCHANGED if repeats and same_citation else Outcome.REVISED
@@ -158,7 +163,8 @@ class Comparison:
             self._numbers[series_id] = numbers
         if not numbers or not observation.number:
             return None
-        last = Decimal(numbers[max(bisect_right(numbers, observation.period, key=itemgetter(0)) - 1, 0)][1])
+        index = max(bisect_right(numbers, observation.period, key=itemgetter(0)) - 1, 0)
+        last = Decimal(numbers[index][1])
         return last if is_jump(last, observation.number) else None
 
 

@@ -56,7 +56,8 @@ class Matching:
     """Matches observations to their series. `targets` has one entry for each observation."""
 
     def __init__(self, session: Session, catalogue: str, observations: Sequence[Observation]) -> None:
-        self._session, self._catalogue = session, catalogue
+        self._session = session
+        self._catalogue = catalogue
         names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
         self._names: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
         self._own = set(self._names.values())
@@ -161,7 +162,8 @@ class Matching:
                     target.id = series_id
 
     def _row(self, target: Target) -> dict[str, object]:
-        measure, first = self.measures[target.measure], target.first
+        measure = self.measures[target.measure]
+        first = target.first
         dimensions = {storable(name): storable(value) for name, value in first.dimensions.items() if value.strip()}
         return {
             "measure_id": measure.id,

@@ -78,7 +78,8 @@ def possible_owners(session: Session, catalogue: str) -> list[Unit]:
 
 def owner_for_source(session: Session, catalogue: str, source: str) -> str:
     """Return the one office that a source names, and otherwise the catalogue's own code."""
-    offices, matching_codes = possible_owners(session, catalogue) if source else [], []
+    offices = possible_owners(session, catalogue) if source else []
+    matching_codes = []
     for code in {office.parent or "" for office in offices}:
         province_name = provinces()[code].name_th
         key = same_name(source, province=province_name)

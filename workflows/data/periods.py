@@ -72,7 +72,8 @@ def first_day(period: str, kind: str) -> dt.date:
     """Return the day on which a period begins."""
     if kind == PeriodKind.DAY:
         return dt.date.fromisoformat(period)
-    year, month = divmod(ordinal(period, kind) * _MONTHS[kind] - 3 * is_fiscal(kind), 12)
+    offset = 3 if is_fiscal(kind) else 0  # The fiscal year begins three months before the calendar year.
+    year, month = divmod(ordinal(period, kind) * _MONTHS[kind] - offset, 12)
     return dt.date(year, month + 1, 1)
 
 
@@ -85,7 +86,8 @@ def containing(day: dt.date, kind: str) -> str:
     """Return the period of a kind in which a day falls."""
     if kind == PeriodKind.DAY:
         return day.isoformat()
-    return _from_ordinal((day.year * 12 + day.month - 1 + 3 * is_fiscal(kind)) // _MONTHS[kind], kind)
+    offset = 3 if is_fiscal(kind) else 0  # The fiscal year begins three months before the calendar year.
+    return _from_ordinal((day.year * 12 + day.month - 1 + offset) // _MONTHS[kind], kind)
 
 
 def require_fit(period: str, kind: str, *, fiscal: bool = False) -> None:

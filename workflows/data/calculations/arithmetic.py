@@ -96,11 +96,25 @@ def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
         last = containing(last_day(year, formula.year_kind), kind)
         expected = ordinal(last, kind) - ordinal(first, kind) + 1
         if formula.aggregation == Aggregation.LAST:
-            yield YearFigure(year, inputs[-1].number, len(inputs), expected, inputs[-1].period == last, inputs[-1:])
+            yield YearFigure(
+                year=year,
+                number=inputs[-1].number,
+                periods=len(inputs),
+                expected=expected,
+                is_complete=inputs[-1].period == last,
+                inputs=inputs[-1:],
+            )
         elif not values.spans_break(inputs[0], inputs[-1]):
             total = sum((value.number for value in inputs), Decimal(0))
             number = total / len(inputs) if formula.aggregation == Aggregation.MEAN else total
-            yield YearFigure(year, number, len(inputs), expected, len(inputs) == expected, inputs)
+            yield YearFigure(
+                year=year,
+                number=number,
+                periods=len(inputs),
+                expected=expected,
+                is_complete=len(inputs) == expected,
+                inputs=inputs,
+            )
 
 
 def _growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[YearFigure]:

@@ -47,7 +47,7 @@ class Formula(NamedTuple):
         parts = _CODE.fullmatch(code)
         if parts is None:
             raise MeasureNotFound(series_id=series_id)
-        return cls(series_id, parts[1], parts[2], parts[3], int(parts[4]))
+        return cls(series_id, year_kind=parts[1], aggregation=parts[2], result=parts[3], population_id=int(parts[4]))
 
     @property
     def code(self) -> str:

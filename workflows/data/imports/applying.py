@@ -72,7 +72,8 @@ def compare(
 ) -> Comparison:
     """Return what importing the content of a preview would do."""
     table = DataTable.load(content)
-    observations, origin = list(table.observations()), _origin(table.options, file_name)
+    observations = list(table.observations())
+    origin = _origin(table.options, file_name)
     return Comparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
 
 

@@ -38,7 +38,8 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
     series: list[TableSeries] = []
     for line in _separate_repeats(_separate_regions(indicators.lines, findings), findings):
         by_source: defaultdict[str, list[Cell]] = defaultdict(list)
-        position, source = None, ""
+        position = None
+        source = ""
         for figure in line.figures.values():
             if figure.at is not position:
                 position = figure.at
@@ -49,17 +50,17 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
         area, _level, place, within, _guessed = line.location
         series += (
             TableSeries(
-                line.name or "",
-                line.unit or options.unit,
-                line.measure or "",
-                area or "",
-                "" if area else place or "รวม",
-                within or "",
-                dict(line.dimensions),
-                line.is_fiscal,
-                line.is_total,
-                source,
-                cells,
+                name=line.name or "",
+                unit=line.unit or options.unit,
+                label=line.measure or "",
+                area=area or "",
+                place="" if area else place or "รวม",
+                within=within or "",
+                dimensions=dict(line.dimensions),
+                fiscal=line.is_fiscal,
+                is_total=line.is_total,
+                source=source,
+                cells=cells,
             )
             for source, cells in by_source.items()
         )
@@ -112,7 +113,12 @@ def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
     if figure.value is None:
         reason = missing_reason(figure.text)
         return (period, None, reason) if reason else None
-    status = Status.ESTIMATE if figure.is_estimate else Status.PROVISIONAL if figure.is_provisional else Status.FINAL
+    if figure.is_estimate:
+        status = Status.ESTIMATE
+    elif figure.is_provisional:
+        status = Status.PROVISIONAL
+    else:
+        status = Status.FINAL
     return period, str(figure.value), status
 
 
@@ -164,19 +170,25 @@ def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -
             figures_by_key[key] = dict(line.figures)
             yield line
             continue
-        earlier, accepted = figures_by_key[key], {}
+        earlier = figures_by_key[key]
+        accepted = {}
         conflicts: dict[Period, Figure] = {}
         for period, figure in line.figures.items():
             first = earlier.get(period)
             if first is None or first.value is None:
                 earlier[period] = accepted[period] = figure
             elif figure.value not in (None, first.value):
-                (conflicts if figure.source == first.source else accepted)[period] = figure
+                if figure.source == first.source:
+                    conflicts[period] = figure
+                else:
+                    accepted[period] = figure
         yield replace(line, figures=accepted)
         if conflicts:
             repeats[key] += 1
-            mark, figure = f"({REPEAT} {repeats[key]})", next(iter(conflicts.values()))
-            label, dimensions = f"{line.measure} {mark}", {**line.dimensions, REPEAT: mark}
+            mark = f"({REPEAT} {repeats[key]})"
+            figure = next(iter(conflicts.values()))
+            label = f"{line.measure} {mark}"
+            dimensions = {**line.dimensions, REPEAT: mark}
             findings.append(
                 Finding(code=Code.REPEATED_LABEL, at=figure.at, other=earlier[figure.period].at, text=label)
             )

@@ -38,7 +38,8 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
     if not any(_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
         return None
     prepared, skipped = prepare(opened, Interpreter(), keeps_status=True)
-    series, findings = [], [*file_findings(opened), *skipped]
+    series = []
+    findings = [*file_findings(opened), *skipped]
     for sheet in prepared.sheets:
         headings: list[str] = []
         for row in sheet.rows:
@@ -46,15 +47,15 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
                 headings = row_headings
             elif headings:
                 texts = (unescape(shown(value).strip()) for value in row.values)
-                cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "") | dict(
-                    zip(headings, texts, strict=False)
-                )
+                empty_cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "")
+                cells = empty_cells | dict(zip(headings, texts, strict=False))
                 if _is_true(cells, "invented"):
                     options = replace(options, invented=True)
                 try:
                     series.append(_series(cells, options))
                 except _UnreadableError as error:
-                    at, field = Place(sheet.name, row.number), error.args[0]
+                    at = Place(sheet.name, row.number)
+                    field = error.args[0]
                     findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=cells.get(field, "")))
         if sheet.rows and not headings:
             findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
@@ -77,7 +78,8 @@ def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
     dimensions = _dimensions(cells.get("dimensions", ""))
     name = cells["name"] if "dimensions" in cells else ""  # Without dimensions, only the full name separates series.
     name = name or cells["measure"].removesuffix(" ".join(dimensions.values())).strip()
-    place, area = cells.get("place", ""), of_code(cells["area"]).area
+    place = cells.get("place", "")
+    area = of_code(cells["area"]).area
     if not name:
         raise _UnreadableError("measure")
     if not area and (cells["area"] or not place):
@@ -85,17 +87,17 @@ def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
     # A file name is not a publisher.
     source = "" if cells.get("source") == cells.get("file") else cells.get("source")
     return TableSeries(
-        name,
-        cells["unit"] or options.unit,
-        cells["measure"],
-        area or "",
-        place,
-        cells.get("within", ""),
-        dimensions,
-        _is_true(cells, "fiscal"),
-        _is_true(cells, "is_total"),
-        options.source or source or options.default_source,
-        [_cell(cells)],
+        name=name,
+        unit=cells["unit"] or options.unit,
+        label=cells["measure"],
+        area=area or "",
+        place=place,
+        within=cells.get("within", ""),
+        dimensions=dimensions,
+        fiscal=_is_true(cells, "fiscal"),
+        is_total=_is_true(cells, "is_total"),
+        source=options.source or source or options.default_source,
+        cells=[_cell(cells)],
     )
 
 

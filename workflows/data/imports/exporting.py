@@ -75,26 +75,26 @@ def exported_rows(
         query = query.where(Measure.catalogue == catalogue)
     rows = (
         ExportedRow(
-            row.label or row.name,
-            row.area or None,
-            row.period,
-            row.number,
-            row.unit,
-            row.source or row.file_name,
-            row.name,
-            row.dimensions,
-            row.status,
-            row.version,
-            row.period_kind.removeprefix("fiscal_"),
-            is_fiscal(row.period_kind),
-            row.missing,
-            row.expected_on and row.expected_on.isoformat(),
-            row.place or None,
-            row.within or None,
-            row.is_total,
-            row.invented,
-            row.catalogue,
-            row.file_name,
+            measure=row.label or row.name,
+            area=row.area or None,
+            period=row.period,
+            value=row.number,
+            unit=row.unit,
+            source=row.source or row.file_name,
+            name=row.name,
+            dimensions=row.dimensions,
+            status=row.status,
+            version=row.version,
+            frequency=row.period_kind.removeprefix("fiscal_"),
+            fiscal=is_fiscal(row.period_kind),
+            missing=row.missing,
+            expected_on=row.expected_on and row.expected_on.isoformat(),
+            place=row.place or None,
+            within=row.within or None,
+            is_total=row.is_total,
+            invented=row.invented,
+            catalogue=row.catalogue,
+            file=row.file_name,
         )
         for row in session.execute(query.execution_options(yield_per=5_000))
     )
@@ -115,7 +115,8 @@ def _without_copies(rows: Iterator[ExportedRow], home_catalogue: str) -> Iterato
     seen: set[object] = set()
     measure_key = cache(name_key)
     for row in rows:
-        location, period = (row.area, row.place, row.within), (row.period, row.fiscal)
+        location = (row.area, row.place, row.within)
+        period = (row.period, row.fiscal)
         key = (measure_key(row.name, row.unit), frozenset(row.dimensions.items()), location, period)
         if key not in home_keys and (key, row.value) not in seen:
             seen.add((key, row.value))

@@ -75,7 +75,16 @@ def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed:
     """
     if is_large(stored):
         actor = uow.actor
-        job = ApplyImport(stored.scope, stored.id, stored.revision, actor.id, actor.capacity, office, seen, confirmed)
+        job = ApplyImport(
+            catalogue=stored.scope,
+            import_id=stored.id,
+            revision=stored.revision,
+            person_id=actor.id,
+            capacity=actor.capacity,
+            office=office,
+            seen=seen,
+            confirmed=confirmed,
+        )
         ImportRunner.enqueue(uow, job, key=job_key(stored))
     else:
         apply_import(uow, stored, seen=seen, confirmed=confirmed)

@@ -26,7 +26,8 @@ def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices
     for line in indicators.lines:
         sheets[line.at.sheet].append(line)
     choices_by_key = {choice.key: choice for choice in indicators.interpretation.choices}
-    lines, questions = [], []
+    lines = []
+    questions = []
     for sheet, sheet_lines in sheets.items():
         answer = chosen(choices, Aspect.CONTEXT, MEASURE, sheet)
         user_name = answer if answer and answer != NONE else options.measure

@@ -34,7 +34,9 @@ class DataReader(TableReader):
     kinds = ("indicators",)
 
     def __init__(self, catalogue: str, options: DataOptions, session: Session | None = None) -> None:
-        self.catalogue, self._options, self.options = catalogue, options, asdict(options)
+        self.catalogue = catalogue
+        self._options = options
+        self.options = asdict(options)
         self._session = session
 
     @override

@@ -27,7 +27,8 @@ class SourceNotes:
         self._notes: dict[str | None, list[tuple[int, str]]] = {}
         self._stand_above: set[str | None] = set()
         for sheet in opened.sheets:
-            notes, has_data = [], False
+            notes = []
+            has_data = False
             for row in sheet.rows:
                 place = Place(sheet.name, row.number)
                 if interpretation.roles.get(place) in (RowRole.DATA, RowRole.TOTAL):
@@ -36,14 +37,17 @@ class SourceNotes:
                     text = tidy(" ".join(dict.fromkeys(map(shown, row.values))))
                     if note := _NOTE.search(text[:_LONGEST]):
                         notes.append((row.number, note))
-                        self._stand_above.update(() if has_data else [sheet.name])
+                        if not has_data:
+                            self._stand_above.add(sheet.name)
             thai = [(number, note) for number, note in notes if not note["english"]]
             self._notes[sheet.name] = [(number, _name(note)) for number, note in thai or notes]
 
     def of(self, place: Place) -> str:
         """Return the source of a row, or an empty string."""
         notes = self._notes[place.sheet]
-        index = bisect_left(notes, (place.row, "")) - (place.sheet in self._stand_above)
+        index = bisect_left(notes, (place.row, ""))
+        if place.sheet in self._stand_above:
+            index -= 1
         return notes[max(0, min(index, len(notes) - 1))][1] if notes else ""
 
 

@@ -27,7 +27,9 @@ from workflows.imports.readers.pipeline.validation import VALUES
 
 _MOST_SERIES: Final = 200
 _MOST_NAMES: Final = 20  # per table
-_FAR_IN_PERIOD, _FAR_IN_YEARS = Decimal("1.5"), Decimal(4)  # factors
+# Two numbers are far apart if they differ by more than these factors, in the same period or in nearby years.
+_FAR_IN_PERIOD = Decimal("1.5")
+_FAR_IN_YEARS = Decimal(4)
 _NEAR_YEARS: Final = 3
 _FEWEST: Final = 2  # Fewer figures do not show a pattern.
 
@@ -51,8 +53,10 @@ class StoredFigures:
     """Compares a file's figures with the stored ones, and asks the user about doubtful matches."""
 
     def __init__(self, session: Session, catalogue: str, default_unit: str, interpreter: Interpreter) -> None:
-        self._session, self._catalogue = session, catalogue
-        self._default_unit, self._interpreter = default_unit, interpreter
+        self._session = session
+        self._catalogue = catalogue
+        self._default_unit = default_unit
+        self._interpreter = interpreter
 
     def continued_subjects(self, indicators: IndicatorList) -> set[str]:
         """Return the keys of the subjects whose tables continue measures that were stored without a subject."""

@@ -103,18 +103,22 @@ class DataTable:
         no_data = Missing.NO_DATA
         for name, unit, label, area, place, within, dimensions, fiscal, is_total, source, cells in self.series:
             for period, number, state in cells:
+                value = None if number is None else Decimal(number)
+                status = "final" if number is None else state
+                expected_on = None
+                # Positional arguments are faster, and this runs for every cell of a table.
                 observation = Observation(
                     period,
-                    None if number is None else Decimal(number),
+                    value,
                     name,
                     unit,
                     area,
                     dimensions,
                     fiscal,
-                    "final" if number is None else state,
+                    status,
                     source,
                     no_data,
-                    None,
+                    expected_on,
                     place,
                     within,
                     is_total,

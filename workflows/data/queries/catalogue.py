@@ -34,7 +34,8 @@ def readable_catalogues(session: Session, access: DataAccess) -> list[str]:
     if not access.reads_all:
         catalogues = access.catalogues
         return [*catalogues[:1], *session.scalars(with_measures.where(Unit.code.in_(catalogues[1:])))]
-    home, with_data = served(session), set(session.scalars(with_measures))
+    home = served(session)
+    with_data = set(session.scalars(with_measures))
     units = with_data.union(staffed_units(session) or (*provinces(), *clusters()))
     return sorted(units, key=lambda unit: (unit != home, unit not in with_data, unit in clusters(), unit))
 

@@ -42,7 +42,8 @@ class SeriesCharts:
 
     def history(self, figures: Sequence[Figure], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
         """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
-        kind, wording = self.series.period_kind, self.wording
+        kind = self.series.period_kind
+        wording = self.wording
         points = tuple(
             Point(
                 first_day(figure.period, kind),

@@ -97,7 +97,8 @@ def leading_series(
 
 def series_order(home: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
     """Return a sort key for the series of a measure, with the same preferences as `leading_series`."""
-    members, wider = provinces_around(home), wider_areas(home)
+    members = provinces_around(home)
+    wider = wider_areas(home)
 
     def key(series: Series) -> tuple[int, ...]:
         nearness = (
@@ -160,7 +161,8 @@ def same_area(series: Series) -> ColumnElement[bool]:
 @cache
 def _searches(home: str) -> list[Select[Series]]:
     """Return the queries for a catalogue's leading series, from the most to the least relevant area."""
-    members, has_number = provinces_around(home), Series.latest_period.is_not(None)
+    members = provinces_around(home)
+    has_number = Series.latest_period.is_not(None)
     conditions = (
         has_number & (Series.area == home),
         has_number & (Series.area.in_(members) | inside(members)),

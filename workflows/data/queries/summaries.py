@@ -59,7 +59,8 @@ def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, c
     wider = _wider(session, measures, ids) if compared and ids else {}
 
     def summarise_series(measure: Measure, series: Series) -> SeriesSummary:
-        figures, around = recent[series.id], wider.get(series.id, {})
+        figures = recent[series.id]
+        around = wider.get(series.id, {})
         change = change_of(measure, series, figures[-1], figures)
         ordered = {area: around[area] for area in published_wider(measure.catalogue, around)}
         return SeriesSummary(series, figures, sources[figures[-1].batch_id], change, ordered)

@@ -23,7 +23,8 @@ def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None 
 
     `seen` is the hash of the preview that the owner confirmed. Repeating a release changes nothing.
     """
-    session, measure = uow.session, _lock(uow, measure_id)
+    session = uow.session
+    measure = _lock(uow, measure_id)
     preview = preview_release(session, measure, terms)
     if seen is not None and seen != preview.sha256:
         raise ReleaseOutdated

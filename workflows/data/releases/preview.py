@@ -125,7 +125,8 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         raise NothingToRelease
     values.sort(key=lambda value: value.series.position)
     periods = {(value.period, value.series.period_kind) for value in values}
-    levels = {series_by_id[value.series_id].level for value in {value.series for value in values}} - {Level.PLACE}
+    released_series = {value.series for value in values}
+    levels = {series_by_id[series.series_id].level for series in released_series} - {Level.PLACE}
     office = _area_name(session, measure.owner)
     description = Description(
         terms=replace(terms, notes=prose_profile.mask(terms.notes), keywords=label_profile.mask(terms.keywords)),
@@ -256,7 +257,9 @@ def _copies(
 ) -> dict[int, ReleasedSeries]:
     """Return an unsaved public copy of each series by id, with personal data masked."""
     order = series_order(measure.catalogue, measure.period_kind)
-    copies, mask, name_of = {}, cache(label_profile.mask), cache(lambda code: _area_name(session, code))
+    copies = {}
+    mask = cache(label_profile.mask)
+    name_of = cache(lambda code: _area_name(session, code))
     for position, series in enumerate(sorted(all_series, key=order)):
         area = mask(series.place) or name_of(series.area)
         dimensions = {mask(name): mask(value) for name, value in series.dimensions.items()}

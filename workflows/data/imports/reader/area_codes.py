@@ -59,7 +59,8 @@ def code_evidence(
     if not name_columns:
         return CodeEvidence(is_official)
     name_column = max(name_columns, key=lambda position: _rank(name_levels[position]))
-    agreeing, conflicts = 0, []
+    agreeing = 0
+    conflicts = []
     for cell, name in dict.fromkeys(
         (row[column], row[name_column]) for row in rows if max(column, name_column) < len(row)
     ):

@@ -108,7 +108,8 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
         elif min(values) <= total.value <= max(values) or (is_far and not line.is_total and difference > 0):
             continue  # a mean, or a larger area of which the table lists only some parts
         else:
-            far_off += [replace(check, is_partial=False)] if is_far else []
+            if is_far:
+                far_off.append(replace(check, is_partial=False))
             finding = _finding(Code.TOTAL_MISMATCH, total, difference)
             yield replace(finding, stated=format_trimmed(check.stated), summed=format_trimmed(check.read))
         rows.append(total.at)
@@ -148,9 +149,12 @@ def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     groups: defaultdict[object, tuple[list[IndicatorLine], list[IndicatorLine]]] = defaultdict(lambda: ([], []))
     for line in lines:
         for dimension, text in line.dimensions.items():
-            others = tuple(item for item in line.dimensions.items() if item[0] != dimension)
+            others = tuple((name, label) for name, label in line.dimensions.items() if name != dimension)
             totals, parts = groups[line.name, line.unit, line.area, line.place, line.frequency, dimension, others]
-            (totals if TOTAL.fullmatch(text) else parts).append(line)
+            if TOTAL.fullmatch(text):
+                totals.append(line)
+            else:
+                parts.append(line)
     for totals, parts in groups.values():
         if len(totals) == 1:
             yield from filter(_is_flat, _with_parts(totals[0], parts))

@@ -78,7 +78,8 @@ class ColumnMeanings:
     """Holds the visible columns of a table, and proposes a field for each."""
 
     def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
-        self._provinces, self._titles = provinces, [text for text in table.above if not is_note([text])]
+        self._provinces = provinces
+        self._titles = [text for text in table.above if not is_note([text])]
         self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
         for column in (column for column in table.columns if (column.field or "").startswith(OF_YEAR)):
@@ -176,9 +177,8 @@ class ColumnMeanings:
                 fields[first] = MEASURE
             elif any(column.field for column in self.columns.values()):
                 self.classes = names
-        if (
-            any(heading.period.year for heading in values) and YEAR not in fields.values()
-        ):  # sums and means of the years
+        # Beside columns of years, columns without a year hold their sums and means.
+        if any(heading.period.year for heading in values) and YEAR not in fields.values():
             fields |= {
                 position: IGNORE
                 for position, field in fields.items()
@@ -216,14 +216,18 @@ class ColumnMeanings:
 
     def _by_heading(self, column: Column, heading: Figures, earlier_fields: Mapping[int, str]) -> str | None:
         """Return the field that a heading names, unless the cells below it contradict it."""
-        position, field = column.at, column.field
+        position = column.at
+        field = column.field
         if column.is_chosen:
-            return field if field in FIELDS else VALUE if any(heading.period) and field != REMARK else IGNORE
+            holds_values = any(heading.period) and field != REMARK
+            fallback = VALUE if holds_values else IGNORE
+            return field if field in FIELDS else fallback
         if field == OTHER and self._is_rank(column, earlier_fields):
             return VALUE
         if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(position)):
             is_local = self._level(position) is Level.LOCAL_GOVERNMENT
-            return LOCAL if is_local else PLACE if position in self._name_levels else IGNORE
+            otherwise = PLACE if position in self._name_levels else IGNORE
+            return LOCAL if is_local else otherwise
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
             return PLACE if not self._has_numbers(position) and self._level(position) else VALUE
         has_words = field == NUMBER and self._most(position, lambda text: text[2:3].isalpha())
@@ -271,7 +275,8 @@ class ColumnMeanings:
 
     def _of_area_numbers(self, column: Column, field: str, *, is_leading: bool) -> str:
         """Decide whether the numbers below an area heading identify areas or are values."""
-        position, numbers = column.at, self._numbers(column.at)
+        position = column.at
+        numbers = self._numbers(column.at)
         is_compared = not self._name_levels and any(map(self._is_national, self.columns.values()))
         if any(number != int(number) for number in numbers) or (is_compared and not _CODE.search(column.heading)):
             return VALUE
@@ -504,15 +509,12 @@ class ColumnMeanings:
             is_grouping = position < names and any(self._has_values(other) for other in self.columns if other > names)
             # A number before the areas, such as a zone, is not a value.
             is_value = column.heading and not is_grouping
-            return YEAR if may_be_years and self._most(position, _is_period) else VALUE if is_value else IGNORE
+            otherwise = VALUE if is_value else IGNORE
+            return YEAR if may_be_years and self._most(position, _is_period) else otherwise
         if level := self._level(position):
-            return (
-                LOCAL
-                if level is Level.LOCAL_GOVERNMENT
-                else DIMENSION
-                if self._is_second_area(position, earlier_fields)
-                else PLACE
-            )
+            if level is Level.LOCAL_GOVERNMENT:
+                return LOCAL
+            return DIMENSION if self._is_second_area(position, earlier_fields) else PLACE
         if all(map(is_unit, self.samples[position])) and not any(
             other.field == UNIT for other in self.columns.values()
         ):
@@ -585,7 +587,8 @@ class ColumnMeanings:
             if count_with_column >= 2 * count or (
                 not is_number and 2 * (count_with_column - count) >= len(self._rows) - count
             ):
-                fields[position], count = DIMENSION, count_with_column
+                fields[position] = DIMENSION
+                count = count_with_column
                 labels.append(position)
 
     def _counts_up(self, position: int) -> bool:

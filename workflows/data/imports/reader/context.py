@@ -74,7 +74,9 @@ class FileContext:
     def __init__(
         self, unit: str, provinces: tuple[str, ...], interpreter: Interpreter, *, for_plan: bool = False
     ) -> None:
-        self.unit, self.provinces, self.interpreter = unit, provinces, interpreter
+        self.unit = unit
+        self.provinces = provinces
+        self.interpreter = interpreter
         self.for_plan = for_plan
         self.issues: dict[Place, str] = {}
         self.notes: list[str] = []
@@ -143,11 +145,10 @@ class FileContext:
         by_sheet = {}
         for sheet in dict.fromkeys(figures[0].at.sheet for _subject, figures in unstated):
             sheet_proposal = replace(proposal, sheet=sheet)
-            by_sheet[sheet] = self.location(
-                (
-                    self.interpreter.decide(sheet_proposal) if sheet_proposal.key in self.interpreter.given else default
-                ).value
+            choice = (
+                self.interpreter.decide(sheet_proposal) if sheet_proposal.key in self.interpreter.given else default
             )
+            by_sheet[sheet] = self.location(choice.value)
         return [_placed(row, by_sheet[row.at.sheet]) if _lacks_area(row) else row for row in rows]
 
     def _doubted_area(self, rows: list[Run], unstated: list[Run]) -> str | None:
@@ -202,7 +203,9 @@ class SheetContext:
     """Finds the area and period of each table in its titles, the name of its sheet or its rows."""
 
     def __init__(self, sheet: Sheet, file: FileContext, *, is_only_table: bool) -> None:
-        self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
+        self._sheet = sheet
+        self._file = file
+        self._is_only_table = is_only_table
         self._before: Location | None = None
         self._first_page: Table | None = None
         self._moved: dict[Location, Location] = {}  # maps the rows' area to the one that the user chose
@@ -393,7 +396,8 @@ class SheetContext:
         first = self._first_page
         if not (first and first.columns == table.columns and title == self.title and titles <= {*first.above}):
             self._first_page = table
-        self.title, self.keys = title, []
+        self.title = title
+        self.keys = []
 
     def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
         """Build a proposal for a table and record its key. Later pages default to the first page's key."""

@@ -38,8 +38,12 @@ class Description:
     """Proposes the subject and the units of one table, and applies the user's corrections."""
 
     def __init__(self, table: Table, layout: Layout, title: Title, file: FileContext, sheet: SheetContext) -> None:
-        self._table, self._layout, self._title, self._file = table, layout, title, file
-        self._table_key, self._sheet_lines = sheet.key_of(table), sheet.sheet_lines
+        self._table = table
+        self._layout = layout
+        self._title = title
+        self._file = file
+        self._table_key = sheet.key_of(table)
+        self._sheet_lines = sheet.sheet_lines
         self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.above).lines)
         self.keys: list[str] = []
         self.subject_key = ""
@@ -63,9 +67,8 @@ class Description:
             specific = self._subject(
                 [line for line in (*lines, group) if not names_collection(line, series_names)], series_names
             )
-            subject, open_labels = (
-                (specific, open_labels) if specific else (subject, set(filter(is_quantity, series_names)))
-            )
+            subject = specific or subject
+            open_labels = open_labels if specific else set(filter(is_quantity, series_names))
         if all(name_with_subject(label, subject) == label for label in open_labels):
             subject = ""
         if not subject and not labels and not name:
@@ -214,7 +217,8 @@ class Description:
 
     def _unit_cell(self, row: Run) -> CellRef:
         """Return the cell from which a row's unit was read."""
-        figure, unit = row.figures[0], row.subject.unit
+        figure = row.figures[0]
+        unit = row.subject.unit
         if self._layout.figures.get(figure.column) and self._layout.figures[figure.column].unit:
             return self._table.heading_cell(figure.column)
         if columns := self._layout.of(UNIT):

@@ -26,7 +26,8 @@ def split_division(text: str) -> tuple[str, str | None]:
     match = _DIVISION.search(text)
     if match is None:
         return text, None
-    before, after = text[: match.start()].rstrip(), _DIVISION.sub(" ", text[match.end() :])
+    before = text[: match.start()].rstrip()
+    after = _DIVISION.sub(" ", text[match.end() :])
     # The subject can follow ของ (of): ผลผลิต จำแนกตามพันธุ์ของข้าว
     owner = "" if names_subject(before) else match[0].partition("ของ")[2]
     return before, f"{owner}{after}"

@@ -16,7 +16,8 @@ from workflows.imports.readers.findings import Place
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, split_key
 
 _MOST_TABLES: Final = 12
-_IN_ONE_TABLE, _IN_EACH_TABLE = 3, 2
+_IN_ONE_TABLE = 3
+_IN_EACH_TABLE = 2
 _MOST_COMPARED: Final = 500
 
 
@@ -86,7 +87,8 @@ def _examples(
     )
     picked: list[IndicatorLine] = []
     while candidates and len(picked) < count:
-        names, areas = {line.name for line in picked}, {line.location for line in picked}
+        names = {line.name for line in picked}
+        areas = {line.location for line in picked}
         likeness = [(line.name in names, line.name in names and line.location in areas) for line in candidates]
         picked.append(candidates.pop(likeness.index(min(likeness))))
     # The second example shows the first period, and the others the last.

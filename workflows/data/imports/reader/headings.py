@@ -25,9 +25,18 @@ from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 
-MEASURE, DIMENSION, VALUE, UNIT, STATUS, SOURCE = "measure", "dimension", "value", "unit", "status", "source"
-REGION, LOCAL, AREA_CODE, MONTH = "region", "local_government", "area_code", "month"
-OTHER, OF_PROJECTS = "other", "projects"
+MEASURE = "measure"
+DIMENSION = "dimension"
+VALUE = "value"
+UNIT = "unit"
+STATUS = "status"
+SOURCE = "source"
+REGION = "region"
+LOCAL = "local_government"
+AREA_CODE = "area_code"
+MONTH = "month"
+OTHER = "other"
+OF_PROJECTS = "projects"
 ISSUE: Final = "issue"
 """The development issue, which only a plan reads."""
 ISSUE_HEADING: Final = re.compile(r"ประเด็น(?:การพัฒนา)?")
@@ -118,7 +127,8 @@ def read_heading(
     column: Column, provinces: tuple[str, ...], label_headings: Collection[str], *, is_fiscal: bool
 ) -> Figures:
     """Parse the header cells of a value column. `label_headings` are the headings of the text columns."""
-    heading, words = Figures(), []
+    heading = Figures()
+    words = []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
     for level in column.levels:
@@ -130,7 +140,8 @@ def read_heading(
         period, rest = split_period(unmarked)
         # The letter is part of a name, as in วิตามิน E (vitamin E).
         if not any(period) and _ENDS_IN_LETTER.search(text):
-            rest, mark = text, None
+            rest = text
+            mark = None
         elif period.year and not mark:  # The mark can precede the year, as in (p) 2566.
             rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
         heading = replace(

@@ -61,7 +61,8 @@ class Layout:
         self, table: Table, provinces: tuple[str, ...], interpreter: Interpreter, *, for_plan: bool = False
     ) -> None:
         self._for_plan = for_plan
-        self._sheet, self._interpreter = table.sheet.name, interpreter
+        self._sheet = table.sheet.name
+        self._interpreter = interpreter
         self.cells = ColumnMeanings(table, provinces)
         self.findings: list[Finding] = []
         columns = self.cells.columns
@@ -233,7 +234,8 @@ class Layout:
 
     def _translations(self) -> set[int]:
         """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
-        last, areas = max(self.figures, default=0), self.of(*OF_AREAS)
+        last = max(self.figures, default=0)
+        areas = self.of(*OF_AREAS)
         has_thai = any(position < last and not self.cells.is_english(position) for position in areas)
         return {position for position in areas if has_thai and position > last and self.cells.is_english(position)}
 
@@ -320,7 +322,8 @@ class Layout:
         parts: defaultdict[object, list[Location]] = defaultdict(list)
         begins_with_total = next(iter(self.figures.values())).is_total
         for position, column in self.figures.items():
-            key, heading = (column.measure, column.period), self.cells.columns[position].heading
+            key = (column.measure, column.period)
+            heading = self.cells.columns[position].heading
             if column.location and not column.is_total:
                 parts[key].append(column.location)
             elif column.is_total:

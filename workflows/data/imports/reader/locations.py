@@ -173,7 +173,8 @@ def _split_area(text: str) -> tuple[str, Location | None]:
     match = _AT_END.search(text[:_LONGEST])
     if match is None:
         return text, None
-    measure, name = text[: match.start()], match["name"]
+    measure = text[: match.start()]
+    name = match["name"]
     if name == "จังหวัด":
         return measure, None
     location = Location(level=Level.REGION, place=name) if _AROUND.fullmatch(name) else locate(name, (PROVINCE,), ())
@@ -232,7 +233,8 @@ def made_of(parts: Collection[Location]) -> Location | None:
 
 def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
     """Return the area that some provinces make up. If there is none, the first and last of them name a place."""
-    if area := made_of(parts) if len(parts) > 1 and all(part.level is Level.PROVINCE for part in parts) else None:
+    are_provinces = len(parts) > 1 and all(part.level is Level.PROVINCE for part in parts)
+    if are_provinces and (area := made_of(parts)):
         return area
     ends = dict.fromkeys(part.place or full_name(part.area or "") for part in (*parts[:1], *parts[-1:]))
     return Location(level=Level.REGION, place=f"{label} {' – '.join(ends)}".strip())

@@ -189,7 +189,10 @@ def read_titles(texts: Sequence[str]) -> Title:
     lowest line.
     """
     measures: list[tuple[bool, bool, int, str]] = []
-    unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
+    unit = None
+    period = NO_PERIOD
+    as_of = NO_PERIOD
+    span = ""
     additions: list[str] = []
     dated = _without_editions([canonical(text)[:_LONGEST] for text in texts])
     for number, text in enumerate(dated.texts):
@@ -206,7 +209,8 @@ def read_titles(texts: Sequence[str]) -> Title:
         period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
-            span, period = months, period if period.year else split_period(undated)[0]
+            span = months
+            period = period if period.year else split_period(undated)[0]
         rest, after = split_division(_closed(rest))
         rest = _OF_AREA.sub(_without_area, rest).strip(" :,-")
         is_publisher = is_office(rest) and not (table_prefix or named_unit or after is not None)
@@ -254,7 +258,9 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
     A date belongs to the edition if words such as `ปรับปรุง` (revised) introduce it. A date is doubtful if it is
     separate from the year of the title, either in a forecast or among words that do not explain it.
     """
-    cleaned, doubt, is_edition = list(texts), NO_PERIOD, False
+    cleaned = list(texts)
+    doubt = NO_PERIOD
+    is_edition = False
     is_forecast = any(_FORECAST.search(text) for text in texts if not is_note([text]))
     for number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
@@ -268,7 +274,8 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
             *separate,
             (0, len(text)),
         ]:
-            part, rest = _AS_OF.sub("", text[start:end]), f"{text[:start]} {text[end:]}".strip()
+            part = _AS_OF.sub("", text[start:end])
+            rest = f"{text[:start]} {text[end:]}".strip()
             period, words = split_period(part.strip("()"))
             others = [
                 split_period(_AS_OF.sub("", title))[0] for title in (*cleaned[:number], rest, *cleaned[number + 1 :])
@@ -278,11 +285,14 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
             if not any(period) or not (any(period[1:]) or is_introduced):
                 continue
             if is_introduced and (years or (start, end) in bracketed):
-                cleaned[number], is_edition = rest, True
+                cleaned[number] = rest
+                is_edition = True
             elif is_introduced and any(period[1:]):
-                cleaned[number], doubt = without_months(text), period
+                cleaned[number] = without_months(text)
+                doubt = period
             elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
-                cleaned[number], doubt = rest or words, period
+                cleaned[number] = rest or words
+                doubt = period
             elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate)):
                 cleaned[number] = rest if (start, end) in separate else without_months(text)
                 doubt = combined(period, Period(min(years)))

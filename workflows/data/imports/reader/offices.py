@@ -66,11 +66,14 @@ def _are_districts_whole(rows: Sequence[Run], *, lists_offices: bool) -> bool | 
             sums[subject.measure, subject.unit, figure.period][level] += figure.value or 0
     votes_for_whole = votes_for_partial = 0
     for levels in sums.values():
-        whole, districts, local = levels[Level.PROVINCE], levels[Level.DISTRICT], levels[Level.LOCAL_GOVERNMENT]
+        whole = levels[Level.PROVINCE]
+        districts = levels[Level.DISTRICT]
+        local = levels[Level.LOCAL_GOVERNMENT]
         if not whole or not districts:
             continue
         if whole == districts or (abs(whole - districts) <= _ROUNDING * whole < local):
-            votes_for_whole += bool(local) or lists_offices
+            if local or lists_offices:
+                votes_for_whole += 1
         elif (local and abs(whole - districts - local) <= _ROUNDING * whole) or (lists_offices and districts < whole):
             votes_for_partial += 1
     return votes_for_whole > votes_for_partial if votes_for_whole or votes_for_partial else None

@@ -80,7 +80,8 @@ def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
     after: list[Period] = []
     has_words = False
     for row, first in zip(rows, header, strict=True):
-        old, headings = _periods(first), _texts(first)
+        old = _periods(first)
+        headings = _texts(first)
         start = min(old, default=len(row.values))
         if any(position < start and headings.get(position) != text for position, text in heading_cells(row)):
             return False

@@ -104,8 +104,11 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
     text = canonical(text)
     if _DATE.match(text) and (day := read_date(text, month_first=month_first)):
         return Period(day.year, 0, day.month, day.day), ""
-    if (date := _AS_OF.search(text)) and (dated := split_years(text[: date.start()]))[0]:
-        return Period(0 if dated[0][1:] else dated[0][0]), f"{dated[1]} {date[0]}".strip()
+    if date := _AS_OF.search(text):
+        years_before, words_before = split_years(text[: date.start()])
+        if years_before:
+            year = years_before[0] if len(years_before) == 1 else 0
+            return Period(year), f"{words_before} {date[0]}".strip()
     for pattern in _NUMERIC:
         if match := pattern.fullmatch(text):
             return Period(_year(match["year"]), month=int(match["month"])), ""
@@ -118,7 +121,8 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
     }
     part = NO_PERIOD
     if len(parts) == 1:
-        part, text = min(parts), (_QUARTER if quarters else _MONTH).sub(" ", text)
+        part = min(parts)
+        text = (_QUARTER if quarters else _MONTH).sub(" ", text)
     years, rest = split_years(text)
     period = combined(part, Period(years[0] if len(years) == 1 else 0), is_fiscal=bool(FISCAL.search(text)))
     return period, "" if any(period) and _FILLER.fullmatch(rest) else rest
@@ -133,7 +137,8 @@ def split_span(text: str) -> tuple[str, str]:
     match = _SPAN.search(text)
     if match is None or (match["first"] and _QUARTER.search(text)):
         return text, ""
-    rest, span = f"{text[: match.start()].strip()} {text[match.end() :].strip()}".strip(), match[0]
+    rest = f"{text[: match.start()].strip()} {text[match.end() :].strip()}".strip()
+    span = match[0]
     if match["year"] and not split_years(rest)[0]:
         rest = f"{rest} {_year(match['year'])}".strip()
     if match["first"]:

@@ -44,7 +44,10 @@ from workflows.imports.readers.tables import OF_YEAR, Table, guessed_tables, tab
 from workflows.imports.readers.values.amounts import says_nothing
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 
-SUM, MEAN, LAST, SKIP = "sum", "mean", "last", "skip"
+SUM = "sum"
+MEAN = "mean"
+LAST = "last"
+SKIP = "skip"
 _IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
 _MEAN_DIGITS: Final = 4
 
@@ -304,7 +307,8 @@ def _find_tables(sheet: Sheet) -> list[Table]:
 def _with_whole_header(table: Table) -> Table:
     """Extend a guessed header row to the rows above and below it that share its heading of the labels."""
     rows = {row.number: row.values for row in table.sheet.rows}
-    first, last = table.header_rows[0], table.header_rows[-1]
+    first = table.header_rows[0]
+    last = table.header_rows[-1]
 
     def is_header(number: int) -> bool:
         cells = [value for value in rows.get(number, ()) if value is not None]
@@ -330,13 +334,11 @@ def _further_label_columns(tables: Sequence[Table]) -> list[int]:
     for before, after in pairwise(sorted(years)):
         if years[after] == years[min(years)]:
             between = range(before + 1, after)
-            starts += [
-                position
-                for position in between
-                if sum(position < len(row.values) and _is_text(row.values[position]) for row in rows) * 3
-                >= len(rows)
-                > 0
-            ][:1]
+            for position in between:
+                text_count = sum(position < len(row.values) and _is_text(row.values[position]) for row in rows)
+                if rows and text_count * 3 >= len(rows):
+                    starts.append(position)
+                    break
     return starts
 
 
@@ -357,8 +359,10 @@ def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
     """Recognize titles of several cells above later tables, such as a province and a unit in one row."""
     indexes = {row.number: index for index, row in enumerate(sheet.rows)}
     for number in range(1, len(tables)):
-        before, table = tables[number - 1], tables[number]
-        first, end = indexes[before.header_rows[-1]] + 1, indexes[table.header_rows[0]]
+        before = tables[number - 1]
+        table = tables[number]
+        first = indexes[before.header_rows[-1]] + 1
+        end = indexes[table.header_rows[0]]
         rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MOST_TITLES) : end]))][::-1]
         titles = [
             (CellRef(sheet.name, row.number, position), tidy(shown(value)))

@@ -43,7 +43,8 @@ class RowAreas:
     """Tracks the current area while the rows of a table are read from top to bottom."""
 
     def __init__(self, layout: Layout, whole: Location, provinces: tuple[str, ...]) -> None:
-        self.layout, self.whole = layout, whole
+        self.layout = layout
+        self.whole = whole
         self._provinces = (whole.province,) if whole.province else provinces
         self._all_provinces = self._provinces
         self._district = whole.district  # the district whose tambons follow
@@ -81,9 +82,11 @@ class RowAreas:
         if not self.layout.areas:
             return RowArea(self._last)
         location: Location | None = None
-        before, part = ("", ""), ""
+        before = ("", "")
+        part = ""
         for position in (position for position in self.layout.areas if position in labels):
-            text, field = canonical(labels[position]), self.layout.labels[position]
+            text = canonical(labels[position])
+            field = self.layout.labels[position]
             named = _with_code(self.find(text, field), labels.get(self.layout.codes.get(position, -1)), beside=location)
             is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
             is_repeat = position in self.layout.translations and (
@@ -111,7 +114,8 @@ class RowAreas:
                     if location.place
                     else Location(place=text)
                 )
-            location, before = self._placed(named, field, location), (text, field)
+            location = self._placed(named, field, location)
+            before = (text, field)
         if part and not location:
             location = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
         return RowArea(location, part=part) if location else None
@@ -122,9 +126,11 @@ class RowAreas:
         match = total or _WHOLE.fullmatch(text)
         name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
-        district, block = self._district, self._block
+        district = self._district
+        block = self._block
         self._district = self.whole.district
-        summed, self._summed = list(self._summed), {}
+        summed = list(self._summed)
+        self._summed = {}
         if self._are_totals_below is None:
             self._are_totals_below = bool(summed)
         if named.is_certain:
@@ -145,7 +151,8 @@ class RowAreas:
         elif block and (block.province or (self._has_subtotals and not OF_ALL.search(text))):
             location = block
         else:
-            location = (total and self._subtotal(text, summed)) or self.whole
+            subtotal = self._subtotal(text, summed) if total else None
+            location = subtotal or self.whole
         self._last = location if any(location) else Location(place=text)
         return RowArea(self._last, total is not None)
 
@@ -174,9 +181,8 @@ class RowAreas:
             named = named._replace(level=Level.REGION if field == REGION else Level.LOCAL_GOVERNMENT)
         if named.area is None and named.within is None and named.level is not Level.REGION:
             around = self._parent if named.level else (self._block or self.whole).area
-            named = named._replace(
-                within=None if field == OF_PROVINCE else adjacent_area.area if adjacent_area else around
-            )
+            within = adjacent_area.area if adjacent_area else around
+            named = named._replace(within=None if field == OF_PROVINCE else within)
         self._enter(named)
         if named.area is None and field == OF_PROVINCE:
             self._provinces = ()
@@ -186,12 +192,15 @@ class RowAreas:
 
     def _enter(self, location: Location) -> None:
         """Make an area the current one, so that the names in the following rows are looked up within it."""
-        self._last, self._parent = location, location.area or self._parent
+        self._last = location
+        self._parent = location.area or self._parent
         if location.level is Level.PROVINCE and location.area:
-            self._provinces, self._district = (location.area,), None
+            self._provinces = (location.area,)
+            self._district = None
             self._summed[location] = None
         elif location.level in ABOVE_PROVINCE:
-            self._provinces, self._district = self._all_provinces, None
+            self._provinces = self._all_provinces
+            self._district = None
         elif location.level is Level.DISTRICT and self.layout.has_tambons:
             self._district = location.area
 

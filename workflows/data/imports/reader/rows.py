@@ -161,7 +161,9 @@ class SheetReader:
     """Reads the tables of one sheet from top to bottom."""
 
     def __init__(self, sheet: Sheet, file: FileContext, findings: list[Finding], *, is_only_table: bool) -> None:
-        self._sheet, self._file, self._findings = sheet, file, findings
+        self._sheet = sheet
+        self._file = file
+        self._findings = findings
         self._context = SheetContext(sheet, file, is_only_table=is_only_table)
         self._roles = file.interpreter.roles
         self._rows = Rows(sheet, findings, file.interpreter)
@@ -172,7 +174,8 @@ class SheetReader:
         self._year = 0  # the year of the last row, which applies to the months below it
         self._row_area: Location | None = None  # an area that is named in the column of the measures
         self._period: Period | None = None
-        self._season, self._span = NO_PERIOD, ""
+        self._season = NO_PERIOD
+        self._span = ""
         self._dated: dict[object, list[_Dated]] = {}  # cached for the last row's period, which most rows share
         self._subjects: dict[object, Subject] = {}
         self._comparisons: set[object] = set()
@@ -184,18 +187,9 @@ class SheetReader:
         for table in (table for table in tables if not _lists_projects(table)):
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
             if layout.figures:
-                parsed_tables.append(
-                    (
-                        table,
-                        layout,
-                        self._rows.of(
-                            table,
-                            {*layout.figures, *layout.labels, *layout.issue_columns},
-                            layout.counts,
-                            self._names_area,
-                        ),
-                    )
-                )
+                used_columns = {*layout.figures, *layout.labels, *layout.issue_columns}
+                table_rows = self._rows.of(table, used_columns, layout.counts, self._names_area)
+                parsed_tables.append((table, layout, table_rows))
         notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
         self._file.notes += notes
         self._marks = provisional(notes)
@@ -251,16 +245,23 @@ class SheetReader:
         inherited = self._title if previous_areas else self._context.first_title(table, self._of_sheet)
         continues = title.measure in (None, inherited.measure)
         if not continues:
-            inherited, self._group, self._labels, self._parent = self._of_sheet, Title(), Labels(self._rows), ""
+            inherited = self._of_sheet
+            self._group = Title()
+            self._labels = Labels(self._rows)
+            self._parent = ""
         elif self._group.measure == inherited.measure or any(title.period):
             self._group = Title()
         title = self._context.with_sheet_period(
             title.over(inherited), self._of_sheet.period, is_fiscal=layout.is_fiscal
         )
-        self._title, self._period, self._dated = title, None, {}
-        self._subjects, self._comparisons = {}, set()
+        self._title = title
+        self._period = None
+        self._dated = {}
+        self._subjects = {}
+        self._comparisons = set()
         self._context.begin(table, title)
-        self._season, self._span = _season(title.period, layout), _span(title, layout)
+        self._season = _season(title.period, layout)
+        self._span = _span(title, layout)
         stated = self._context.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
         whole = self._context.whole(layout, stated)
@@ -340,9 +341,8 @@ class SheetReader:
             (text for position in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(position, ""))), ""
         )
         if total and not layout.areas:  # The cell that says "total" is merged across the label columns.
-            labels |= dict.fromkeys(layout.of(MEASURE, DIMENSION), "") | dict.fromkeys(
-                layout.of(MEASURE, DIMENSION)[:1], total
-            )
+            label_columns = layout.of(MEASURE, DIMENSION)
+            labels |= dict.fromkeys(label_columns, "") | dict.fromkeys(label_columns[:1], total)
         area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
         if not layout.areas and layout.cells.offices is not None and layout.cells.offices in cells.texts:
             area = RowArea(province_in(cells.texts[layout.cells.offices]))
@@ -441,7 +441,8 @@ class SheetReader:
         self, cells: Cells, labels: Mapping[int, str], layout: Layout
     ) -> tuple[Period, bool, str | None] | None:
         """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
-        parts, is_total = [], False
+        parts = []
+        is_total = False
         mark = next((split_mark(labels[position])[1] for position in layout.of(STATUS) if position in labels), None)
         for position, parsed_periods in layout.periods.items():
             text = canonical(labels.get(position, ""))
@@ -453,7 +454,8 @@ class SheetReader:
             if any(map(str.isalpha, rest)) and not is_whole:
                 self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(position)))
             parts.append(period)
-            is_total, mark = is_total or is_whole, mark or own_mark
+            is_total = is_total or is_whole
+            mark = mark or own_mark
         if not parts:
             return NO_PERIOD, False, mark
         self._year = next((part.year for part in parts if part.year and not any(part[1:])), self._year)
@@ -483,7 +485,8 @@ class SheetReader:
             unit = named_unit or unit
             if name:
                 words.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
-        words += [(OF_AREA, area.part)] if area.part else []
+        if area.part:
+            words.append((OF_AREA, area.part))
         is_total = area.is_total or any(
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
         )
@@ -514,10 +517,11 @@ class SheetReader:
     def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
         """Combine a row's labels, a column's heading and the titles above them into a subject."""
         column_words = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))
-        words = [*row.words, *(one for one in column_words if one[1])]
+        words = [*row.words, *((dimension, text) for dimension, text in column_words if text)]
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
-        words += [(OF_YEAR_PART, span)] if span else []
+        if span:
+            words.append((OF_YEAR_PART, span))
         # Plans match indicators by name, so a label names its series with or without a classifying title.
         is_named = self._file.for_plan and any(
             dimension in layout.classes and not _is_part(text) for dimension, text in row.words
@@ -545,7 +549,8 @@ class SheetReader:
         self, cells: Cells, position: int, period: Period, unit: str | None
     ) -> tuple[Decimal | None, str | None]:
         """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
-        value, mark = in_unit(cells.values.get(position), multiplier(unit)), None
+        value = in_unit(cells.values.get(position), multiplier(unit))
+        mark = None
         if type(value) is int:
             return Decimal(value), None
         number = read_number(value)
@@ -567,9 +572,8 @@ def _lists_projects(table: Table) -> bool:
         if position < len(row.values)
     ]
     filled = [cell for cell in cells if not says_nothing(cell)]
-    return bool(table.of_field(OF_PROJECTS)) and 2 * sum(read_number(cell) is not None for cell in filled) <= len(
-        filled
-    )
+    numeric_count = sum(read_number(cell) is not None for cell in filled)
+    return bool(table.of_field(OF_PROJECTS)) and 2 * numeric_count <= len(filled)
 
 
 def _without_repeat(name: str, heading: str, layout: Layout) -> str:

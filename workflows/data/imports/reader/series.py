@@ -15,7 +15,9 @@ from workflows.imports.readers.findings import Code, Finding, Place
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
-OF_COLUMN, OF_AREA, OF_YEAR_PART = "column", "area_part", "year_part"
+OF_COLUMN = "column"
+OF_AREA = "area_part"
+OF_YEAR_PART = "year_part"
 """The other dimensions that have no heading."""
 _MOST_DUPLICATES: Final = 10  # More duplicates than this are reported as one finding.
 
