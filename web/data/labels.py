@@ -73,7 +73,7 @@ def formula_label(formula: Formula) -> str:
 
 
 def status_label(status: str) -> str:
-    """Return how settled a number is."""
+    """Return the label for a final, provisional or estimated number."""
     return str(STATUSES[status])
 
 
@@ -130,8 +130,8 @@ def _area_label(area: str, locale: str) -> str:
 def _english_name(code: str) -> str:
     from geothai import districts, subdistricts
 
-    names = [one.name_en for one in districts(code[:PROVINCE]) if one.code == code[:DISTRICT]]
-    tambons = [one.name_en for one in subdistricts(code[:DISTRICT]) if one.code == code] if names else []
+    names = [district.name_en for district in districts(code[:PROVINCE]) if district.code == code[:DISTRICT]]
+    tambons = [tambon.name_en for tambon in subdistricts(code[:DISTRICT]) if tambon.code == code] if names else []
     return ", ".join([*tambons, *names]) or code
 
 

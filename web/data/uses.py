@@ -1,4 +1,4 @@
-"""Asks where plans use a measure. The plans area provides the answers."""
+"""Hooks that find where plans use a measure. The plans area implements them."""
 
 from __future__ import annotations
 

@@ -21,18 +21,18 @@ class Break(NamedTuple):
 def breaks_of(measure: Measure, series: Series) -> list[Break]:
     """Return the breaks of a series, oldest first, including those outside its periods."""
     area = series.area
-    found = [Break(one.on, "area", (one.new, one.old)) for one in SPLITS if area in {one.new, one.old}]
+    breaks = [Break(split.on, "area", (split.new, split.old)) for split in SPLITS if area in {split.new, split.old}]
     if measure.method_since is not None:
-        found.append(Break(measure.method_since, "method"))
-    return sorted(found)
+        breaks.append(Break(measure.method_since, "method"))
+    return sorted(breaks)
 
 
-def comparable(measure: Measure, series: Series, one: str, other: str) -> bool:
-    """Tell whether no break separates two periods.
+def comparable(measure: Measure, series: Series, period: str, other: str) -> bool:
+    """Return whether no break separates two periods.
 
     A period that contains a break compares with neither side, because publishers differ in how they count it.
     """
-    if one == other or not (breaks := breaks_of(measure, series)):
+    if period == other or not (breaks := breaks_of(measure, series)):
         return True
-    start, end = first_day(min(one, other), series.period_kind), last_day(max(one, other), series.period_kind)
-    return not any(start < found.on <= end for found in breaks)
+    start, end = first_day(min(period, other), series.period_kind), last_day(max(period, other), series.period_kind)
+    return not any(start < series_break.on <= end for series_break in breaks)

@@ -18,7 +18,7 @@ class Level(StrEnum):
 
 
 class Direction(StrEnum):
-    """Which way a measure moves when things improve."""
+    """The direction in which a measure moves when things improve."""
 
     NONE = "none"
     UP = "up"
@@ -26,7 +26,7 @@ class Direction(StrEnum):
 
 
 class Aggregation(StrEnum):
-    """How the months, quarters or days of a measure make a year."""
+    """How the monthly, quarterly or daily values of a measure combine into a yearly value."""
 
     SUM = "sum"  # a flow, such as revenue
     MEAN = "mean"  # a rate or price
@@ -34,7 +34,7 @@ class Aggregation(StrEnum):
 
 
 class Status(StrEnum):
-    """How settled a number is."""
+    """Whether a number is final, provisional or an estimate."""
 
     FINAL = "final"
     PROVISIONAL = "provisional"

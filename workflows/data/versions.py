@@ -49,7 +49,7 @@ class Version(NamedTuple):
 
 
 class BatchFacts(NamedTuple):
-    """What comparisons need to know about a batch."""
+    """The fields of a batch that comparisons need."""
 
     source: str
     key: str
@@ -71,7 +71,9 @@ class History:
         self.batches: dict[int, BatchFacts] = {}
         batch_ids = set()
         columns = [Value.__table__.c[name] for name in Version._fields]
-        plain = select(*(one.cast(Text) if one.name in {"number", "expected_on"} else one for one in columns))
+        plain = select(
+            *(column.cast(Text) if column.name in {"number", "expected_on"} else column for column in columns)
+        )
         for ids in chunks(sorted(series_ids)):
             query = plain.where(Value.series_id.in_(ids)).order_by(Value.series_id, Value.period, Value.version)
             for row in map(Version._make, session.connection().execute(query).all()):
@@ -79,31 +81,36 @@ class History:
                 batch_ids.add(row.batch_id)
         for ids in chunks(sorted(batch_ids)):
             undone = set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(ids))))
-            for one in session.scalars(select(Batch).where(Batch.id.in_(ids))):
-                self.batches[one.id] = BatchFacts(
-                    one.source, source_key(one.source), one.channel, one.id in undone, one.url, one.published_on
+            for batch in session.scalars(select(Batch).where(Batch.id.in_(ids))):
+                self.batches[batch.id] = BatchFacts(
+                    batch.source,
+                    source_key(batch.source),
+                    batch.channel,
+                    batch.id in undone,
+                    batch.url,
+                    batch.published_on,
                 )
 
     def valid(self, versions: Sequence[Version]) -> list[Version]:
         """Return the versions that nobody has undone or withdrawn."""
-        found: list[Version] = []
-        for one in versions:
-            if one.kind == VersionKind.WITHDRAWN:
-                found.clear()
-            elif not self.batches[one.batch_id].undone:
-                found.append(one)
-        return found
+        valid_versions: list[Version] = []
+        for version in versions:
+            if version.kind == VersionKind.WITHDRAWN:
+                valid_versions.clear()
+            elif not self.batches[version.batch_id].undone:
+                valid_versions.append(version)
+        return valid_versions
 
     def reports(self, versions: Sequence[Version]) -> list[Version]:
         """Return the valid versions that a source reported."""
-        return [one for one in self.valid(versions) if one.decision_id is None]
+        return [version for version in self.valid(versions) if version.decision_id is None]
 
 
 def current_of(versions: Sequence[Version]) -> Version | None:
     """Return the version in use, as `models.is_current` does in SQL."""
-    for one in reversed(versions):
-        if one.kind != VersionKind.ALTERNATIVE:
-            return None if one.kind == VersionKind.WITHDRAWN else one
+    for version in reversed(versions):
+        if version.kind != VersionKind.ALTERNATIVE:
+            return None if version.kind == VersionKind.WITHDRAWN else version
     return None
 
 
@@ -133,7 +140,7 @@ def lock_catalogue(session: Session, catalogue: str) -> None:
 def add_batch(
     session: Session, catalogue: str, origin: Origin, *, actor: Actor, now: dt.datetime, undoes_id: int | None = None
 ) -> int:
-    """Store who records something and where it comes from, and return the id of the batch."""
+    """Store a batch with its author and origin, and return its id."""
     texts = {name: storable(getattr(origin, name)) for name in ("source", "url", "file_name", "reference", "note")}
     batch = Batch(
         catalogue=catalogue,
@@ -186,6 +193,7 @@ def _sqlite_rows(rows: Sequence[Version]) -> list[tuple[str | int, ...]]:
 
 
 def _expire(session: Session, *models: type) -> None:
+    """Expire the loaded objects of these models, so that they are read from the database again."""
     for loaded in list(session):
         if isinstance(loaded, models):
             session.expire(loaded)

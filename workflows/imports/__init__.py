@@ -1,1 +1,1 @@
-"""This area reads uploaded lists and keeps each import from its preview until it is applied or undone."""
+"""Reads uploaded lists, and stores each import from its preview until it is applied or undone."""

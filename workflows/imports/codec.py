@@ -43,11 +43,11 @@ def _plain(value: object) -> object:
     if isinstance(value, dt.date | Decimal):
         return {"decimal": str(value)} if isinstance(value, Decimal) else {"day": value.isoformat()}
     if is_dataclass(value):
-        return {one.name: _plain(getattr(value, one.name)) for one in fields(value)}
+        return {field.name: _plain(getattr(value, field.name)) for field in fields(value)}
     if isinstance(value, Mapping) and all(isinstance(key, str) for key in value):
-        return {key: _plain(one) for key, one in value.items()}
+        return {key: _plain(member) for key, member in value.items()}
     assert isinstance(value, Collection), type(value)
-    return [_plain(one) for one in (value.items() if isinstance(value, Mapping) else value)]
+    return [_plain(member) for member in (value.items() if isinstance(value, Mapping) else value)]
 
 
 def _restore(value: dict[str, Any]) -> object:
@@ -76,7 +76,7 @@ def _converter() -> Converter:
     def mapping(value: Any, hint: object) -> dict[object, object]:
         key_type, value_type = get_args(hint)
         pairs = value.items() if isinstance(value, dict) else value
-        return {structure(key, key_type): structure(one, value_type) for key, one in pairs}
+        return {structure(key, key_type): structure(member, value_type) for key, member in pairs}
 
     converter.register_structure_hook(dt.date, lambda value, _hint: _date(value))
     converter.register_structure_hook(Decimal, lambda value, _hint: Decimal(value))
@@ -85,6 +85,6 @@ def _converter() -> Converter:
     converter.register_structure_hook_func(lambda hint: _is_generic(hint, Mapping), mapping)
     converter.register_structure_hook_func(
         lambda hint: _is_generic(hint, Collection),
-        lambda values, hint: frozenset(structure(one, get_args(hint)[0]) for one in values),
+        lambda values, hint: frozenset(structure(member, get_args(hint)[0]) for member in values),
     )
     return converter

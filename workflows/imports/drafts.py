@@ -25,14 +25,14 @@ def update_draft(stored: StoredImport, **entries: object) -> None:
 
 
 def with_draft(parsed: Parsed, draft: Mapping[str, Any]) -> Parsed:
-    """Return a reading with saved entries."""
+    """Return a parsed file with the saved entries added to its options."""
     return replace(parsed, options={**parsed.options, "draft": draft}) if draft else parsed
 
 
 def record_keys(places: Iterable[Place]) -> list[str]:
     """Identify records by their place in the file. A correction can change their text and their index in the list."""
     seen, keys = Counter[Place](), []
-    for at in places:
-        seen[at] += 1
-        keys.append(hashlib.sha256(ascii((at.sheet, at.row, seen[at])).encode()).hexdigest()[:16])
+    for place in places:
+        seen[place] += 1
+        keys.append(hashlib.sha256(ascii((place.sheet, place.row, seen[place])).encode()).hexdigest()[:16])
     return keys

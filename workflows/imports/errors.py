@@ -24,6 +24,6 @@ class PreviewOutdated(DomainError):
 def require_answered(interpretation: Interpretation) -> None:
     """Raise `QuestionsOpen` if the reader of a file has a question. Every function that imports rows calls this."""
     if interpretation.questions:
-        error = QuestionsOpen(keys=[one.choice.key for one in interpretation.questions])
+        error = QuestionsOpen(keys=[question.choice.key for question in interpretation.questions])
         error.questions = interpretation.questions
         raise error

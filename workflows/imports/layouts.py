@@ -26,9 +26,9 @@ class HeaderLayout:
     """The headings of one sheet."""
 
     key: str
-    """The same for the same headings, in any order and for any years."""
+    """A hash of the headings that ignores their order and their years."""
     exact_key: str
-    """The same only if the years in the headings are the same too."""
+    """A hash of the headings that includes their years."""
     headings: Mapping[str, str]
     """The hash of each heading, by the letters of its column."""
 
@@ -40,9 +40,9 @@ def header_layouts(opened: Opened, interpretation: Interpretation) -> dict[str |
     for table in interpretation.tables:
         tables[table.sheet].append(table)
     for sheet in opened.sheets:
-        found = _headings(sheet, tables[sheet.name])
-        if found and found[0] and all(other == found[0] for other in found):
-            layouts[sheet.name] = _layout(found[0])
+        table_headings = _headings(sheet, tables[sheet.name])
+        if table_headings and table_headings[0] and all(other == table_headings[0] for other in table_headings):
+            layouts[sheet.name] = _layout(table_headings[0])
     return layouts
 
 
@@ -58,8 +58,9 @@ def _row_text(values: Sequence[Value]) -> str:
 
 
 def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
+    """Return the heading of each visible column, for each table of a sheet."""
     rows, merged = {row.number: row.values for row in sheet.rows}, across(sheet)
-    found = []
+    table_headings = []
     for table in tables:
         levels: defaultdict[int, list[str]] = defaultdict(list)
         for number in table.header_rows or _first_full_row(sheet, table):
@@ -69,12 +70,15 @@ def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
             for column, text in texts.items():
                 if plain_heading(text) and column not in sheet.hidden_columns:
                     levels[column].append(text)
-        found.append({column: " ".join(dict.fromkeys(levels[column])) for column in sorted(levels)})
-    return found
+        table_headings.append({column: " ".join(dict.fromkeys(levels[column])) for column in sorted(levels)})
+    return table_headings
 
 
 def _first_full_row(sheet: Sheet, table: TableLayout) -> list[int]:
-    """A table that was recognised by its content can have unknown headings below its titles."""
+    """Return the number of the first row with several cells, in a list that is empty if there is none.
+
+    A table that was recognised by its content can have unknown headings below its titles.
+    """
     rows = (row for row in sheet.rows if row.number >= table.range.first_row)
     return next(([row.number] for row in rows if sum(map(bool, row.values)) > 1), [])
 
@@ -89,7 +93,7 @@ def _layout(texts: Mapping[int, str]) -> HeaderLayout:
     parts = [plain_heading(split_years(text)[1]) for text in texts.values()]
     is_unique = len(seen) == len(texts)  # Equal headings differ only by their position.
     exact = [plain_heading(text) for text in texts.values()]
-    key, exact_key = (_hash("|".join(sorted(one) if is_unique else one)) for one in (parts, exact))
+    key, exact_key = (_hash("|".join(sorted(names) if is_unique else names)) for names in (parts, exact))
     return HeaderLayout(key, exact_key, headings)
 
 

@@ -30,7 +30,7 @@ class ImportKind(StrEnum):
 
 
 class ImportState(StrEnum):
-    """How far an import has come. One that waits for approval is still a preview."""
+    """The state of an import. An import that waits for approval is still a preview."""
 
     PREVIEW = "preview"
     APPLIED = "applied"
@@ -53,9 +53,9 @@ class StoredImport(Base):
     scope: Mapped[Txt]
     state: Mapped[Txt]
     person_id: Mapped[Txt]
-    name: Mapped[Txt]  # of the file
-    sha256: Mapped[Txt | None]  # of the file
-    revision: Mapped[int]  # counts up when it is read again or applied
+    name: Mapped[Txt]  # the file name
+    sha256: Mapped[Txt | None]  # the hash of the file
+    revision: Mapped[int]  # increases each time the file is read again or applied
     source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the masked cells
     choices: Mapped[Txt]  # JSON: the user's `Choices`
     recalled: Mapped[Txt | None]  # JSON: the remembered choices that fitted the file
@@ -70,7 +70,7 @@ class StoredImport(Base):
 
     @property
     def is_preview(self) -> bool:
-        """Whether it can still be corrected and applied."""
+        """Whether the import can still be corrected and applied."""
         return self.state == ImportState.PREVIEW
 
 

@@ -1,4 +1,4 @@
-"""The planning office adds measures. It and the owning office change them."""
+"""Access rules for editing. The planning office adds measures, and edits them as their owners do."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
 
 
 def _lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the answers about a measure that a province's planning office owns."""
+    """Return the access table's rows for a measure that a province's planning office owns."""
     return (
         Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN),
         Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),

@@ -60,7 +60,7 @@ _DIRECTIONS: Final[Mapping[str, LazyString]] = {
 
 
 class Count(WholeNumber[int | None]):
-    """A number of periods or days, which stays folded even when it is filled in."""
+    """A field for a number of periods or days, which stays collapsed even when it is filled in."""
 
     def __init__(self, key: str, hint: str | LazyString = "") -> None:
         low, high = RANGES[key]
@@ -70,7 +70,7 @@ class Count(WholeNumber[int | None]):
 
 
 class MeasureFields(Form):
-    """The essentials of a measure."""
+    """The fields that the forms for adding and editing a measure share."""
 
     name_prefix = "v:"
 
@@ -82,7 +82,7 @@ class MeasureFields(Form):
     period_kind = Choice(_LABELS["period_kind"], KINDS)
 
     def offer_owners(self, read: Reading, catalogue: str, owner: str) -> None:
-        """Let those who manage the catalogue choose the owner."""
+        """Offer a choice of owner if the user manages the catalogue, and otherwise omit the field."""
         if not current_access(DataAccess).may_manage(catalogue):
             self.omit("owner")
             return
@@ -146,7 +146,7 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
         return measure
 
     def description(self, uow: UnitOfWork) -> Description:
-        """Return the description to save. What the form lacks, and empty days of grace, stay as they are."""
+        """Return the description to save. Omitted fields and empty `grace_days` keep their stored values."""
         values = {key: value for key, value in self.values.items() if key != "grace_days" or value is not None}
         return replace(description_of(self.lock(uow)), **values)
 
@@ -154,8 +154,11 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
 def change_log(read: Reading, measure: Measure) -> list[tuple[dt.datetime, str, str]]:
     """Return the time, author and wording of each recent change."""
     changes = recent_changes(read.session, measure.id)
-    names = directory().names_of(read.session, {one.recorded_by for one in changes})
-    return [(one.recorded_at, names.get(one.recorded_by, _("System")), change_text(read, one)) for one in changes]
+    names = directory().names_of(read.session, {change.recorded_by for change in changes})
+    return [
+        (change.recorded_at, names.get(change.recorded_by, _("System")), change_text(read, change))
+        for change in changes
+    ]
 
 
 def change_text(read: Reading, change: MeasureChange) -> str:

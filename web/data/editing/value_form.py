@@ -29,7 +29,7 @@ from workflows.imports.readers.values.amounts import read_number, says_nothing
 
 
 class ValueForm(Form):
-    """The form for one measure. The URL's `series` and `period` say what it starts with."""
+    """The form for one value of a measure. The URL's `series` and `period` set its initial values."""
 
     name_prefix = "v:"
 
@@ -47,7 +47,7 @@ class ValueForm(Form):
     def __init__(self, read: Reading, measure: Measure) -> None:
         offered = offered_series(read.session, measure, request.args.get("series", 0, type=int))
         self._measure = measure
-        self._series = {f"S{one.id}": one for one in offered}
+        self._series = {f"S{series.id}": series for series in offered}
         self._targets = {
             key: f"{words.series_label(one)} ({words.kind_label(one.period_kind)})" for key, one in self._series.items()
         }
@@ -92,7 +92,7 @@ class ValueForm(Form):
             self.add_error("expected_on", _("Enter the day on which the figure is expected."))
 
     def entered(self) -> tuple[Observation, Origin]:
-        """Return what a valid form states. Raise a domain error if its period does not fit."""
+        """Return the observation and origin of a valid form. Raise a domain error if its period does not fit."""
         series = self._series.get(self.target)
         kind = series.period_kind if series else self._measure.period_kind
         observation = Observation(
@@ -112,19 +112,21 @@ class ValueForm(Form):
 
 def require_confirmation(form: ValueForm, change: Change, today: dt.date) -> None:
     """Raise `OpenQuestions` about a jump, a future period, or a stored number that the form did not show."""
-    one, texts = change.observation, []
+    observation, questions = change.observation, []
     before = words.number_text(change.before)
     if change.jump_from is not None:
-        numbers = {"number": words.number_text(one.number), "last": words.number_text(change.jump_from)}
-        texts.append(_("%(number)s differs more than tenfold from %(last)s. Check the unit.", **numbers))
-    if change.before not in {None, one.number} and form.shown != before:
-        texts.append(_("This period already has the value %(number)s. Your entry replaces it.", number=before))
-    is_future = one.period > containing(today, kind_of(one.period, fiscal=one.fiscal))
-    if is_future and one.number is not None and one.status != Status.ESTIMATE:
-        texts.append(_("This period has not begun yet. Check the year."))
-    mark = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
-    if texts and mark not in confirmed(request.form.to_dict(flat=False)):
-        raise OpenQuestions(form.bound, Questions(texts, f"{form.bound.confirmed} {mark}".strip(), are_open=True))
+        numbers = {"number": words.number_text(observation.number), "last": words.number_text(change.jump_from)}
+        questions.append(_("%(number)s differs more than tenfold from %(last)s. Check the unit.", **numbers))
+    if change.before not in {None, observation.number} and form.shown != before:
+        questions.append(_("This period already has the value %(number)s. Your entry replaces it.", number=before))
+    is_future = observation.period > containing(today, kind_of(observation.period, fiscal=observation.fiscal))
+    if is_future and observation.number is not None and observation.status != Status.ESTIMATE:
+        questions.append(_("This period has not begun yet. Check the year."))
+    change_hash = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
+    if questions and change_hash not in confirmed(request.form.to_dict(flat=False)):
+        raise OpenQuestions(
+            form.bound, Questions(questions, f"{form.bound.confirmed} {change_hash}".strip(), are_open=True)
+        )
 
 
 def _requested_period() -> str:
@@ -137,5 +139,6 @@ def _requested_period() -> str:
 
 
 def _as_typed(period: str) -> str:
+    """Format a period as a user would type it, such as `12/2567`."""
     year, *parts = period.split("-")
     return "/".join([*reversed(parts), str(year_of(dt.date(int(year), 1, 1)))])

@@ -62,15 +62,15 @@ def new() -> str:
 @blueprint.post("/new")
 @requires_role(*MANAGERS)
 def add() -> Response | tuple[str, int]:
-    """Add a measure, and go on to its first value."""
+    """Add a measure, and redirect to the form for its first value."""
     with reading() as read:
         catalogue = _managed(read)
         form = NewMeasureForm(read, catalogue)
 
-    def act(uow: UnitOfWork) -> int:
+    def create_measure(uow: UnitOfWork) -> int:
         return add_measure(uow.session, catalogue, Description(**form.values), actor=uow.actor, now=uow.now).id
 
-    if saved := form.submit(act):
+    if saved := form.submit(create_measure):
         message = _("The measure was added. You can enter its first value now.")
         return _done(message, url_for(".value", measure_id=saved.result))
     return form.render("data/editing/new.html", unit=catalogue)
@@ -92,11 +92,11 @@ def save(measure_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         form = EditMeasureForm(read, _editable(read, measure_id))
 
-    def act(uow: UnitOfWork) -> None:
+    def save_description(uow: UnitOfWork) -> None:
         description = form.description(uow)
         edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now, revision=form.revision)
 
-    if form.submit(act):
+    if form.submit(save_description):
         return _done(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
     with reading() as read:
         return _edit_page(read, _editable(read, measure_id), form), form.status
@@ -130,7 +130,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
         measure = _editable(read, measure_id)
         form = ValueForm(read, measure)
 
-    def act(uow: UnitOfWork) -> tuple[bool, str]:
+    def record_value(uow: UnitOfWork) -> tuple[bool, str]:
         observation, origin = form.entered()
         catalogue = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now).catalogue
         changes = preview(uow.session, catalogue, [observation], origin, actor=uow.actor, now=uow.now)
@@ -139,7 +139,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
         url = url_for("data.measure", measure_id=measure_id, series=changes.series_ids[0], period=observation.period)
         return bool(changes.written), url
 
-    if saved := form.submit(act):
+    if saved := form.submit(record_value):
         is_written, url = saved.result
         return _done(_("The value was saved.") if is_written else _("Nothing was changed."), url)
     return form.render("data/editing/value.html", measure=measure)
@@ -207,33 +207,41 @@ def _done(message: str, url: str) -> Response:
 
 def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
     """Return one page of disagreements, the open ones first, with their series and sources."""
-    found = sorted(disagreements(read.session, measure.id), key=lambda one: not one.is_open)
-    pagination = offset_page("page", len(found), size=PAGE_SIZE)
-    shown = pagination.slice(found)
-    versions = [version for one in shown for version in one.candidates]
-    batch_ids = {one.batch_id for one in versions} | {one.decision_id for one in versions if one.decision_id}
-    batches = {one.id: one for one in read.session.scalars(select(Batch).where(Batch.id.in_(batch_ids)))}
-    series = read.session.scalars(select(Series).where(Series.id.in_({one.series_id for one in shown})))
+    all_disagreements = sorted(
+        disagreements(read.session, measure.id), key=lambda disagreement: not disagreement.is_open
+    )
+    pagination = offset_page("page", len(all_disagreements), size=PAGE_SIZE)
+    on_page = pagination.slice(all_disagreements)
+    versions = [version for disagreement in on_page for version in disagreement.candidates]
+    batch_ids = {version.batch_id for version in versions} | {
+        version.decision_id for version in versions if version.decision_id
+    }
+    batches = {batch.id: batch for batch in read.session.scalars(select(Batch).where(Batch.id.in_(batch_ids)))}
+    page_series = read.session.scalars(
+        select(Series).where(Series.id.in_({disagreement.series_id for disagreement in on_page}))
+    )
     return {
-        "disagreements": shown,
-        "series": {one.id: one for one in series},
+        "disagreements": on_page,
+        "series": {series.id: series for series in page_series},
         "batches": batches,
-        "numbers": {one: None if one.number is None else Decimal(one.number) for one in versions},
-        "names": directory().names_of(read.session, {one.recorded_by for one in batches.values()}),
-        "open_count": sum(one.is_open for one in found),
-        "sources": sorted({one.source for one in batches.values() if one.source}),
-        "last_batch_id": max((version.batch_id for one in found for version in one.candidates), default=0),
+        "numbers": {version: None if version.number is None else Decimal(version.number) for version in versions},
+        "names": directory().names_of(read.session, {batch.recorded_by for batch in batches.values()}),
+        "open_count": sum(disagreement.is_open for disagreement in all_disagreements),
+        "sources": sorted({batch.source for batch in batches.values() if batch.source}),
+        "last_batch_id": max(
+            (version.batch_id for disagreement in all_disagreements for version in disagreement.candidates), default=0
+        ),
         "pagination": pagination,
     }
 
 
 def submitted_choices(session: Session, measure_id: int) -> list[Choice]:
-    """Return the choices in the submitted form. One for a single period overrides the source for all."""
-    source, seen = request.form.get("source"), request.form.get("last_batch", 0, type=int)
-    choices = choices_for_source(session, measure_id, source, seen) if source else []
+    """Return the submitted choices. A choice for one period overrides the source chosen for all periods."""
+    source, last_batch_id = request.form.get("source"), request.form.get("last_batch", 0, type=int)
+    choices = choices_for_source(session, measure_id, source, last_batch_id) if source else []
     choices += [
         Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
         for name, value in request.form.items()
         if (cell := _FIELD.fullmatch(name)) and (versions := _VALUE.fullmatch(value))
     ]
-    return list({(one.series_id, one.period): one for one in choices}.values())
+    return list({(choice.series_id, choice.period): choice for choice in choices}.values())

@@ -100,10 +100,15 @@ class DataImporter(TableImporter):
         values = review.values()
         page = offset_page("page", len(values))
         context = {
-            "review": review, "count_labels": COUNT_LABELS, "page": page, "values": page.slice(values), "job": job,
-            "options": DataOptions.of(options_of(stored)), "kind_of": kind_of,
-            "changed": [one for one in values if one.jump_from is not None or one.outcome in _CHANGED],
-        }  # fmt: skip
+            "review": review,
+            "count_labels": COUNT_LABELS,
+            "page": page,
+            "values": page.slice(values),
+            "job": job,
+            "options": DataOptions.of(options_of(stored)),
+            "kind_of": kind_of,
+            "changed": [change for change in values if change.jump_from is not None or change.outcome in _CHANGED],
+        }
         context |= {"example_sentence": example_sentence, "example_fields": example_fields}
         return Page("data/imports/preview.html", context)
 
@@ -123,15 +128,21 @@ class DataImporter(TableImporter):
         measures = select(Measure).where(Measure.id.in_(page.slice(outcome["measures"]))).order_by(Measure.id)
         waiting = waiting_imports(read.session, self.kind, self.scope, by=present_user().actor.id, limit=MOST_FILES)
         context = {
-            "counts": outcome["counts"], "count_labels": COUNT_LABELS, "page": page, "waiting": waiting,
-            "measures": read.session.scalars(measures).all(), "notices": import_notices(DataTable.load(stored.content)),
-        }  # fmt: skip
+            "counts": outcome["counts"],
+            "count_labels": COUNT_LABELS,
+            "page": page,
+            "waiting": waiting,
+            "measures": read.session.scalars(measures).all(),
+            "notices": import_notices(DataTable.load(stored.content)),
+        }
         return Page("data/imports/result.html", context)
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         findings = DataTable.load(stored.content).findings
-        return pages.reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+        return pages.reasons_workbook(
+            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+        )
 
     @override
     def undo_warnings(self, read: Reading, stored: StoredImport, /) -> list[tuple[str, str]]:

@@ -1,4 +1,4 @@
-"""What the preview shows of a file: its measures, and its values with the changes first."""
+"""Prepares the preview of a file, which lists its measures and its values with the changes first."""
 
 from __future__ import annotations
 
@@ -48,20 +48,20 @@ class Review:
 
     @property
     def only_adds(self) -> bool:
-        """Whether the file can be imported without a look at its single values."""
+        """Whether the file only adds values, so that nobody has to review them one by one."""
         return bool(self.comparison and self.comparison.has_changes and not self.comparison.to_review)
 
     def values(self) -> list[Change]:
         """Return all values, with those that need attention first."""
         rank = {key: index for index, key in enumerate(COUNT_LABELS)}
         items = self.comparison.changes.items if self.comparison else ()
-        return sorted(items, key=lambda one: rank[one.outcome if one.jump_from is None else "jumps"])
+        return sorted(items, key=lambda change: rank[change.outcome if change.jump_from is None else "jumps"])
 
 
 def review_of(read: Reading, stored: StoredImport) -> Review:
     """Compare a preview with its catalogue for the signed-in user."""
     try:
-        found = compare(
+        comparison = compare(
             read.session, stored.scope, stored.name, stored.content, now=read.now, actor=present_user().actor
         )
     except NotAuthorized:
@@ -74,22 +74,28 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
         )
     except DomainError as error:
         return Review(refusal=own_words(error), examples=DataTable.load(stored.content).examples)
-    new = set(found.changes.new_measures)
+    new = set(comparison.changes.new_measures)
     measures: dict[tuple[str, str], MeasureSummary] = {}
-    for series in found.table.series:
+    for series in comparison.table.series:
         key = series.name, series.unit
         summary = measures.setdefault(key, MeasureSummary(*key, is_new=key in new))
         summary.areas.add((series.area, series.place))
         summary.periods.update(cell[0] for cell in series.cells)
         summary.sources.add(series.source)
-    return Review(found, "", list(measures.values()), import_notices(found.table, found.changes), found.table.examples)
+    return Review(
+        comparison,
+        "",
+        list(measures.values()),
+        import_notices(comparison.table, comparison.changes),
+        comparison.table.examples,
+    )
 
 
 def example_fields(sheet: SheetPreview, table: TableExamples, earlier: Sequence[TableExamples]) -> list[Field]:
     """Return the fields that correct a table. A choice that it shares with an earlier table appears only there."""
     stated = {choice.key for choice in sheet.interpretation.choices}
-    shown = {key for other in earlier for key in other.keys}
-    own = (key for key in table.keys if key not in shown)
-    keys = [split_key(key) for key in own if key in stated or split_key(key)[0] is Aspect.AREA]
+    earlier_keys = {key for other in earlier for key in other.keys}
+    new_keys = (key for key in table.keys if key not in earlier_keys)
+    keys = [split_key(key) for key in new_keys if key in stated or split_key(key)[0] is Aspect.AREA]
     fields = (sheet.fields.find(*key) for key in sorted(keys, key=lambda key: _ORDER.index(key[0])))
-    return [replace(one, id=f"{one.id}-{len(earlier) + 1}") for one in fields]
+    return [replace(form_field, id=f"{form_field.id}-{len(earlier) + 1}") for form_field in fields]

@@ -33,13 +33,13 @@ from workflows.imports.store import choices_of, interpretation_of, options_of, r
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
 
 _FIELDS: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
-"""The preview's fields with their options. The parameter `unit` names the catalogue."""
+"""Maps the preview's fields to import options. `unit` already names the catalogue, hence `value_unit`."""
 
 
 @blueprint.get("")
 @requires_role(*IMPORTING_ROLES)
 def form() -> str:
-    """Ask for files."""
+    """Show the upload form."""
     return pages.upload_page(_importer())
 
 
@@ -75,17 +75,17 @@ def files() -> str | Response:
 @blueprint.post("/files")
 @requires_role(*IMPORTING_ROLES)
 def apply_files() -> Response:
-    """Import the selected files. One that would now change a stored value stays a preview."""
-    importer, done, left = _importer(), 0, 0
+    """Import the selected files. A file that would now change a stored value remains a preview."""
+    importer, imported, skipped = _importer(), 0, 0
     for import_id in _ids():
         if (revision := request.form.get(f"file-{import_id}", type=int)) is not None:
             try:
                 flow.apply_once(importer, import_id, revision)
-                done += 1
+                imported += 1
             except DomainError:
-                left += 1
-    flash(_("Files imported: %(count)s", count=done), "done" if done else "due")
-    if left:
+                skipped += 1
+    flash(_("Files imported: %(count)s", count=imported), "done" if imported else "due")
+    if skipped:
         flash(_("Some files now differ from the stored values. Review each of them."), "due")
     return redirect(importer.files_url(_ids()), code=303)
 
@@ -112,7 +112,7 @@ def apply(import_id: int) -> Response | tuple[str, int]:
 @signed_in
 @background
 def progress(import_id: int) -> str | Response:
-    """Show how far a large import is, or reload the page when it has ended."""
+    """Show the progress of a large import, or reload the page when it has ended."""
     importer = _importer_of(import_id)
     with reading() as read:
         stored = importer.find(read, import_id)
@@ -170,13 +170,14 @@ def _describe(importer: DataImporter, import_id: int, corrections: Submitted | N
 
 def _files_page(importer: DataImporter, ids: list[int], errors: list[str]) -> str:
     with reading() as read:
-        found = [(stored, _summary(read, stored)) for stored in (importer.find(read, one) for one in ids)]
-        found.sort(key=lambda one: (not one[0].is_preview, one[1].only_adds))
-        context = {"files": found, "errors": errors, "action": importer.files_url(ids), "count_labels": COUNT_LABELS}
+        reviews = [(stored, _summary(read, stored)) for stored in (importer.find(read, import_id) for import_id in ids)]
+        reviews.sort(key=lambda entry: (not entry[0].is_preview, entry[1].only_adds))
+        context = {"files": reviews, "errors": errors, "action": importer.files_url(ids), "count_labels": COUNT_LABELS}
         return render_template("data/imports/files.html", importer=importer, **context)
 
 
 def _summary(read: Reading, stored: StoredImport) -> Review:
+    """Return the review of a file for the overview, or the reason why it needs its own page."""
     if not stored.is_preview:
         return Review()
     if not stored.content:

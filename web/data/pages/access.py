@@ -1,4 +1,4 @@
-"""Who may read a catalogue. Another province's measure gets the same answer as one that does not exist."""
+"""Access rules for reading a catalogue. Another province's measure is treated as nonexistent."""
 
 from __future__ import annotations
 

@@ -33,11 +33,11 @@ def calculations_of(session: Session, measure: Measure, series: Series) -> Calcu
     if not choices:
         return None
     usual = max(choices, key=lambda formula: any(figure.is_complete for figure in results[formula]))
-    asked = request.args.get("calculation")
-    formula = next((formula for formula in choices if formula.code == asked), usual)
+    requested_code = request.args.get("calculation")
+    formula = next((formula for formula in choices if formula.code == requested_code), usual)
     figures = results[formula][::-1]
     public = {figure.year: figure.number for figure in figures_of(session, [formula], released=True)[formula]}
-    cited = (asked, request.args.get("year"), int_cursor("revision"))
+    cited = (requested_code, request.args.get("year"), int_cursor("revision"))
     current = [(formula.code, figure.year, figure.version) for figure in figures if figure.is_complete]
     return Calculations(
         formula=formula,

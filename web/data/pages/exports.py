@@ -24,9 +24,17 @@ def series_sheet(session: Session, measure: Measure, series: Series) -> Sheet:
     figures = history(session, series, limit=None)
     batches = batches_of(session, figures)
     headings = (
-        _("Measure"), _("Area code"), _("Area"), _("Breakdown"), _("Data period"), _("Value"), _("Unit of measure"),
-        _("Note"), _("Source"), "URL",
-    )  # fmt: skip
+        _("Measure"),
+        _("Area code"),
+        _("Area"),
+        _("Breakdown"),
+        _("Data period"),
+        _("Value"),
+        _("Unit of measure"),
+        _("Note"),
+        _("Source"),
+        "URL",
+    )
     mark = _("Invented data") if measure.invented else ""
     rows = (
         (

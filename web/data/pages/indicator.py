@@ -44,31 +44,35 @@ class BarPanel(NamedTuple):
 
 
 def series_context(session: Session, measure: Measure, series: Series, uses: Sequence[MeasureUse]) -> dict[str, object]:
-    """Return what the page shows about a series."""
-    figures, asked = values.history(session, series), selected_period(series)
-    period = asked or series.latest_period or (figures[-1].period if figures else "")
-    current = next((one for one in figures if one.period == period), None) or values.figure_at(session, series, period)
-    cited = _cited(session, series, asked)
-    shown = cited or current
+    """Return the template context for a series."""
+    figures, requested_period = values.history(session, series), selected_period(series)
+    period = requested_period or series.latest_period or (figures[-1].period if figures else "")
+    current = next((figure for figure in figures if figure.period == period), None) or values.figure_at(
+        session, series, period
+    )
+    cited = _cited(session, series, requested_period)
+    displayed = cited or current
     versions = values.versions(session, series, period)
-    batches = values.batches_of(session, [*versions, *filter(None, [shown])])
+    batches = values.batches_of(session, [*versions, *filter(None, [displayed])])
     plans = _plans_with_targets(series, uses)
     charts, siblings = sentences.charts_of(measure, series), series_in_area(session, series)
     comparison = compare(session, series, period)
     drawn = _around(figures, period)
-    has_line = sum(one.number is not None for one in drawn) > (0 if plans else 1)
+    has_line = sum(figure.number is not None for figure in drawn) > (0 if plans else 1)
     return {
         "period": period,
-        "asked_period": asked,
-        "shown": shown,
+        "asked_period": requested_period,
+        "shown": displayed,
         "current": current,
-        "lacks_total": len({one.dimension_key for one in siblings}) > 1
-        and all(parts_named(one.dimensions) for one in siblings),
+        "lacks_total": len({sibling.dimension_key for sibling in siblings}) > 1
+        and all(parts_named(sibling.dimensions) for sibling in siblings),
         "is_cited": cited is not None,
-        "latest": next((one for one in figures if one.period == series.latest_period), None),
-        "awaited": next((one for one in figures if one.period > max(period, series.latest_period or "")), None),
-        "change": values.change_of(measure, series, shown, figures) if shown else None,
-        "target_sentence": _target_sentence(shown, plans, measure.unit),
+        "latest": next((figure for figure in figures if figure.period == series.latest_period), None),
+        "awaited": next(
+            (figure for figure in figures if figure.period > max(period, series.latest_period or "")), None
+        ),
+        "change": values.change_of(measure, series, displayed, figures) if displayed else None,
+        "target_sentence": _target_sentence(displayed, plans, measure.unit),
         "plans": plans,
         "calculations": calculations_of(session, measure, series),
         "history": charts.history(drawn, [plan.targets for plan in plans]) if has_line else None,
@@ -84,7 +88,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         ],
         "area_options": area_options(session, measure, series),
         "series_options": series_options(siblings, _("Total")),
-        "periods": sorted({one.period for one in figures} | ({asked} - {""}), reverse=True),
+        "periods": sorted({figure.period for figure in figures} | ({requested_period} - {""}), reverse=True),
     }
 
 
@@ -100,7 +104,8 @@ def _cited(session: Session, series: Series, period: str) -> Figure | None:
 
 
 def _around(figures: list[Figure], period: str) -> list[Figure]:
-    position = bisect_left(figures, period, key=lambda one: one.period)
+    """Return at most `_CHART_PERIODS` figures around a period."""
+    position = bisect_left(figures, period, key=lambda figure: figure.period)
     return figures[: max(position + _CHART_PERIODS // 2, _CHART_PERIODS)][-_CHART_PERIODS:]
 
 
@@ -111,7 +116,7 @@ def _plans_with_targets(series: Series, uses: Sequence[MeasureUse]) -> list[Meas
         if (
             use.series_id == series.id
             and use.targets
-            and all(set(use.targets).isdisjoint(one.targets) for one in plans)
+            and all(set(use.targets).isdisjoint(plan.targets) for plan in plans)
         ):
             plans.append(use)
     return sorted(plans[:2], key=lambda plan: min(plan.targets))
@@ -126,18 +131,20 @@ def _target_sentence(figure: Figure | None, plans: list[MeasureUse], unit: str) 
 
 
 def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
+    """Return the name and position of the person who recorded each batch, by batch id."""
     people = directory()
-    names = people.names_then(session, {one.recorded_by for one in batches})
-    titles = {code: people.capacity_title(session, code) for code in {one.capacity for one in batches} if code}
+    names = people.names_then(session, {batch.recorded_by for batch in batches})
+    titles = {code: people.capacity_title(session, code) for code in {batch.capacity for batch in batches} if code}
 
     def author(batch: Batch) -> str:
         name = _("System") if batch.recorded_by == SYSTEM.id else names.shown(batch.recorded_by, batch.recorded_at)
         return " · ".join(filter(None, (name, titles.get(batch.capacity))))
 
-    return {one.id: author(one) for one in batches}
+    return {batch.id: author(batch) for batch in batches}
 
 
 def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison, period: str) -> list[BarPanel]:
+    """Return the bar charts that compare an area with its neighbours and that show its parts."""
     panels = []
     neighbours, wider = comparison.neighbours, comparison.wider
     if neighbours and (len(neighbours) > 1 or wider):
@@ -148,7 +155,7 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
     series, parts = charts.series, _labelled(comparison.parts)
     if not parts and series.level == Level.PROVINCE and not parts_named(series.dimensions):
-        parts = [(labels.series_label(one), figure) for one, figure in rows_below(session, series, period)]
+        parts = [(labels.series_label(part), figure) for part, figure in rows_below(session, series, period)]
     if any(figure.number is not None for _label, figure in parts):
         chart = charts.bars(_("By area"), _("Area"), _highest(parts, series))
         panels.append(BarPanel("parts", chart, max(len(parts) - _MAX_BARS, 0)))
@@ -157,17 +164,18 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
 
 def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Series], period: str) -> list[BarPanel]:
     figures = breakdown(session, charts.series, period) if len(siblings) > 1 else []
-    names = {one.id: labels.dimensions_label(one.dimensions) or _("Total") for one in siblings}
-    rows = [(names[one.series_id], one) for one in figures if one.series_id in names]
+    names = {sibling.id: labels.dimensions_label(sibling.dimensions) or _("Total") for sibling in siblings}
+    rows = [(names[figure.series_id], figure) for figure in figures if figure.series_id in names]
     if len(rows) <= 1:
         return []
     chart = charts.bars(_("By category"), _("Breakdown"), rows[:_MAX_BARS])
     return [BarPanel("breakdown", chart, max(len(rows) - _MAX_BARS, 0))]
 
 
-def _highest(rows: list[tuple[str, Figure]], own: Series) -> list[tuple[str, Figure]]:
+def _highest(rows: list[tuple[str, Figure]], selected: Series) -> list[tuple[str, Figure]]:
+    """Return the rows with the highest numbers, always including the row of the selected series."""
     ranked = sorted(rows, key=lambda row: (row[1].number is None, -(row[1].number or 0)))
-    below = [row for row in ranked[_MAX_BARS:] if row[1].series_id == own.id]
+    below = [row for row in ranked[_MAX_BARS:] if row[1].series_id == selected.id]
     return ranked[: _MAX_BARS - len(below)] + below
 
 

@@ -52,10 +52,10 @@ def area_options(session: Session, measure: Measure, series: Series) -> dict[str
 
 def series_options(siblings: Sequence[Series], whole: str) -> Options:
     """Name the series of one area by their dimensions, and by their kind of period where that differs."""
-    has_kinds = len({one.period_kind for one in siblings}) > 1
+    has_kinds = len({sibling.period_kind for sibling in siblings}) > 1
 
     def name(series: Series) -> str:
         parts = (labels.dimensions_label(series.dimensions), labels.kind_label(series.period_kind) if has_kinds else "")
         return " · ".join(filter(None, parts)) or whole
 
-    return [(one.id, name(one)) for one in siblings]
+    return [(sibling.id, name(sibling)) for sibling in siblings]

@@ -1,4 +1,4 @@
-"""Describes a value in words: its age, its change and its distance from a target. Also words the charts."""
+"""Describes a value's age, change and distance from a target, and supplies the texts of its charts."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def owner_name(office: Unit, catalogue: str) -> str:
 
 
 def scope(series: Series, catalogue: str) -> str:
-    """Return what a list must say about a series: its dimensions, and its area unless that is the catalogue's own."""
+    """Return a series' label for lists, with its dimensions and any area other than the catalogue's."""
     return labels.dimensions_label(series.dimensions) if series.area == catalogue else labels.series_label(series)
 
 

@@ -36,8 +36,8 @@ blueprint = Blueprint("data", __name__, url_prefix="/data")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=words))
 blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_expired})
 
-_PROFILE_MEASURES: Final = 200  # on one page
-_PROFILE_LINES: Final = 4  # for a measure without a total
+_PROFILE_MEASURES: Final = 200  # measures per page
+_PROFILE_LINES: Final = 4  # series shown for a measure without a total
 _MAX_SEARCH: Final = 100
 
 
@@ -48,14 +48,14 @@ def index() -> str:
     with reading() as read:
         unit, today, state = current_catalogue(read), day_of(read.now), request.args.get("state", "")
         owners, owner = _owners(read, unit), request.args.get("owner", "")
-        wanted = MeasureFilter(
+        criteria = MeasureFilter(
             text=request.args.get("q", "")[:_MAX_SEARCH].strip(),
             owner=owner if owner in owners else "",
             expired_on=today if state == "expired" else None,
             archived=state == "archived",
         )
-        found = find_measures(read.session, unit, wanted)
-        page, access = offset_page("page", len(found)), current_access(DataAccess)
+        measure_ids = find_measures(read.session, unit, criteria)
+        page, access = offset_page("page", len(measure_ids)), current_access(DataAccess)
         return render_template(
             "data/index.html",
             unit=unit,
@@ -65,10 +65,10 @@ def index() -> str:
             today=today,
             owners=owners,
             outdated=list(filter(access.may_edit, outdated_measures(read.session, unit))),
-            wanted=wanted,
-            is_filtered=wanted != MeasureFilter(),
+            wanted=criteria,
+            is_filtered=criteria != MeasureFilter(),
             page=page,
-            summaries=summarise(read.session, page.slice(found)),
+            summaries=summarise(read.session, page.slice(measure_ids)),
         )
 
 
@@ -78,9 +78,9 @@ def profile() -> str:
     """Show the latest value of every measure on a printable page, grouped by owner or source."""
     with reading() as read:
         unit = current_catalogue(read)
-        found = find_measures(read.session, unit, MeasureFilter(), by_owner=True)
-        page = offset_page("page", len(found), size=_PROFILE_MEASURES)
-        summaries = summarise(read.session, page.slice(found), lines=_PROFILE_LINES, compared=True)
+        measure_ids = find_measures(read.session, unit, MeasureFilter(), by_owner=True)
+        page = offset_page("page", len(measure_ids), size=_PROFILE_MEASURES)
+        summaries = summarise(read.session, page.slice(measure_ids), lines=_PROFILE_LINES, compared=True)
         return render_template(
             "data/profile.html",
             unit=unit,
@@ -121,8 +121,8 @@ def show_map(measure_id: int) -> str:
         context = {"measure": measure, "series": series, "province": province, "today": day_of(read.now)}
         if series is None or not (periods := map_periods(session, series, province)):
             return render_template("data/map.html", **context)
-        asked = selected_period(series)
-        period = asked if asked in periods else periods[0]
+        requested_period = selected_period(series)
+        period = requested_period if requested_period in periods else periods[0]
         rows = map_figures(session, series, period, province)
         batches = batches_of(session, (row.figure for row in rows))
         title = f"{measure.name} {words.period_label(period, series.period_kind)}"
@@ -157,7 +157,13 @@ def _profile_groups(summaries: list[Summary], owners: dict[str, str]) -> list[tu
     """Group measures by owner. The planning office is only the default owner, so its measures go by source."""
     wider = str(_("Regional and national figures"))
     groups: dict[str, list[Summary]] = {}
-    for one in summaries:
-        source = one.lines[0].source.source if one.lines and one.measure.owner == one.measure.catalogue else ""
-        groups.setdefault(wider if one.is_about_wider_area else source or owners[one.measure.owner], []).append(one)
+    for summary in summaries:
+        source = (
+            summary.lines[0].source.source
+            if summary.lines and summary.measure.owner == summary.measure.catalogue
+            else ""
+        )
+        groups.setdefault(wider if summary.is_about_wider_area else source or owners[summary.measure.owner], []).append(
+            summary
+        )
     return sorted(groups.items(), key=lambda group: (group[0] == wider, name_order(group[0])))

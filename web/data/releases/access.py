@@ -1,4 +1,4 @@
-"""Who may release and withdraw a measure. These lines describe a measure that the planning office owns."""
+"""Access rules for releasing and withdrawing, stated for a measure that the planning office owns."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 
 def _lines(answer: Answer) -> tuple[Line, ...]:
-    own = Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN)
-    return own, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN)
+    existing = Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN)
+    return existing, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN)
 
 
 ROUTES: Final = under(

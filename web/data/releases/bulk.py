@@ -32,18 +32,18 @@ _MAX_LISTED: Final = 200
 @blueprint.app_template_global()
 def bulk_release_url(measures: Iterable[Measure]) -> str:
     """Return the URL of the form for these measures."""
-    return url_for("bulk_releases.show", measures=",".join([str(one.id) for one in measures][:_MAX_LISTED]))
+    return url_for("bulk_releases.show", measures=",".join([str(measure.id) for measure in measures][:_MAX_LISTED]))
 
 
 @blueprint.get("")
 @requires_role(*READER_ROLES)
 def show() -> str:
-    """Show the form for those of the listed measures whose current data is not released."""
+    """Show the form for the measures in the URL whose current data has not been released."""
     with reading() as read:
-        releases = ((one, find_release(read.session, one.id)) for one in _listed(read))
-        waiting = [one for one, last in releases if last is None or last.is_behind(one)]
-        own = _editable(waiting)
-        return _page(waiting, BulkReleaseForm(read, own) if own else None)
+        releases = ((measure, find_release(read.session, measure.id)) for measure in _listed(read))
+        waiting = [measure for measure, last in releases if last is None or last.is_behind(measure)]
+        editable = _editable(waiting)
+        return _page(waiting, BulkReleaseForm(read, editable) if editable else None)
 
 
 @blueprint.post("")
@@ -52,21 +52,21 @@ def release() -> ResponseReturnValue:
     """Preview the selected measures, or release them if the form confirms the preview."""
     with reading() as read:
         listed = _listed(read)
-        if not (own := _editable(listed)):
+        if not (editable := _editable(listed)):
             return _page(listed, None)
-        form, url = BulkReleaseForm(read, own), bulk_release_url(listed)
+        form, url = BulkReleaseForm(read, editable), bulk_release_url(listed)
         form.validate()
-        submission, chosen = Submission(form), [one for one in own if form.values.get(f"use_{one.id}")]
-        _name_measures_in_summary(form.bound, own)
+        submission, chosen = Submission(form), [measure for measure in editable if form.values.get(f"use_{measure.id}")]
+        _name_measures_in_summary(form.bound, editable)
         if not chosen and not form.errors:
-            form.add_error(f"use_{own[0].id}", _("Select at least one measure."))
-        for one in [] if form.errors else chosen:
-            terms = default_terms(read.session, one)
+            form.add_error(f"use_{editable[0].id}", _("Select at least one measure."))
+        for measure in [] if form.errors else chosen:
+            terms = default_terms(read.session, measure)
             terms = replace(terms, contact_email=terms.contact_email or str(form.values["contact_email"]))
-            terms = replace(terms, default_source=form.source_of(one) or terms.default_source)
-            if not was_released(read.session, one):
+            terms = replace(terms, default_source=form.source_of(measure) or terms.default_source)
+            if not was_released(read.session, measure):
                 terms = replace(terms, licence=str(form.values["licence"]))
-            submission.add(read.session, one, terms, f"_{one.id}")
+            submission.add(read.session, measure, terms, f"_{measure.id}")
         if form.errors or "back" in request.form:
             return _page(listed, form), form.status
         if not request.form.get("seen"):
@@ -78,20 +78,23 @@ def release() -> ResponseReturnValue:
 
 
 def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
-    names = {str(one.id): one.name for one in measures}
-    owners = {one.first_input_id: names.get(str(one.field.key).rpartition("_")[2]) for one in form.walk() if one.error}
+    """Prefix each error in the form's summary with the name of the measure that it concerns."""
+    names = {str(measure.id): measure.name for measure in measures}
+    owners = {
+        bound.first_input_id: names.get(str(bound.field.key).rpartition("_")[2]) for bound in form.walk() if bound.error
+    }
     form.errors = tuple(
-        replace(one, message=f"{name}: {one.message}") if (name := owners.get(one.html_id)) else one
-        for one in form.errors
+        replace(error, message=f"{name}: {error.message}") if (name := owners.get(error.html_id)) else error
+        for error in form.errors
     )
 
 
 def _listed(read: Reading) -> list[Measure]:
     """Return the readable measures of the URL by catalogue, which is the order in which they are locked."""
-    ids = [int(one) for one in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
-    wanted = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
-    found = read.session.scalars(wanted.order_by(Measure.catalogue, Measure.id))
-    return [one for one in found if current_access(DataAccess).may_read(one.catalogue)]
+    ids = [int(digits) for digits in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
+    query = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
+    measures = read.session.scalars(query.order_by(Measure.catalogue, Measure.id))
+    return [measure for measure in measures if current_access(DataAccess).may_read(measure.catalogue)]
 
 
 def _editable(measures: list[Measure]) -> list[Measure]:
@@ -99,6 +102,6 @@ def _editable(measures: list[Measure]) -> list[Measure]:
 
 
 def _page(measures: list[Measure], form: BulkReleaseForm | None) -> str:
-    others = [one for one in measures if not current_access(DataAccess).may_edit(one)]
+    others = [measure for measure in measures if not current_access(DataAccess).may_edit(measure)]
     later = max(len(measures) - len(others) - MAX_MEASURES, 0)
     return render_template("data/releases/bulk.html", measures=measures, form=form, others=others, later=later)

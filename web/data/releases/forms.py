@@ -35,7 +35,7 @@ class TermsForm(EditForm[Sequence[Measure]]):
     merges = False  # Saving publishes exactly what the preview showed.
 
     def suffix_of(self, _measure: Measure, /) -> str:
-        """Return the ending of a measure's keys."""
+        """Return the suffix of a measure's field keys."""
         return ""
 
     @override
@@ -44,8 +44,8 @@ class TermsForm(EditForm[Sequence[Measure]]):
         for measure in measures:
             session = object_session(measure)
             assert session is not None
-            own = asdict(default_terms(session, measure)) | {"name": measure.name, "unit": measure.unit}
-            values |= {key + self.suffix_of(measure): value for key, value in own.items()}
+            measure_values = asdict(default_terms(session, measure)) | {"name": measure.name, "unit": measure.unit}
+            values |= {key + self.suffix_of(measure): value for key, value in measure_values.items()}
         return values
 
     @override
@@ -101,7 +101,7 @@ class ReleaseForm(TermsForm):
 
 
 class BulkReleaseForm(TermsForm):
-    """Releases the ticked ones of several measures. The keys of a measure's own fields end in its id."""
+    """Releases the measures that the user ticks. The keys of each measure's fields end in its id."""
 
     def __init__(self, read: Reading, measures: Sequence[Measure]) -> None:
         super().__init__(measures, {"licence": "cc-by"} | {f"use_{measure.id}": True for measure in measures})

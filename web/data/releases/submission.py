@@ -54,13 +54,13 @@ class Submission:
         self._carried |= {f"v:{key}": getattr(proposal.terms, key) for key in ("notes", "keywords") if key in typed}
 
     def preview_page(self, action: str) -> str:
-        """Show what becomes public."""
+        """Render the preview of the data that will become public."""
         seen = " ".join(preview.sha256 for preview, _page in self._previews)
         context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._carried), "action": action}
         return render_template("data/releases/preview.html", words=labels, **context)
 
     def release(self) -> bool:
-        """Release what the request confirms. After a refusal, return False, and the form shows the reason."""
+        """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
         proposals, seen = list(self._proposals.values()), request.form["seen"].split()
         if not self._form.submit(lambda uow: release_all(uow, proposals, seen)):
             return False

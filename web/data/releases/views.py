@@ -84,5 +84,5 @@ def _editable(read: Reading, measure_id: int) -> Measure:
 def _page(read: Reading, measure: Measure, form: ReleaseForm) -> str:
     newest = select(Release).filter_by(measure_id=measure.id).order_by(Release.id.desc())
     history = read.session.scalars(newest.limit(_HISTORY)).all()
-    names = directory().names_then(read.session, {one.recorded_by for one in history})
+    names = directory().names_then(read.session, {entry.recorded_by for entry in history})
     return render_template("data/releases/form.html", measure=measure, form=form, history=history, names=names)

@@ -54,7 +54,7 @@ _FAILURES: Final[Mapping[str, LazyString]] = {
 
 
 def failure_text(failure: str, detail: str = "", name: str = "") -> str:
-    """Return the cause and the remedy. `name` is that of the file or dataset."""
+    """Return the cause and the remedy of a failure. `name` is the name of the file or dataset."""
     if failure == Failure.UNREADABLE:
         cause = refusal_words(FileUnreadable(reason=Reason(detail)), name)[0]
         return f"{cause} " + str(_("Ask the publisher to correct the file."))

@@ -30,7 +30,7 @@ class CheckedTransport:
         if parts.scheme == "http" and host not in self.allowed:  # Sites behind a TLS proxy often publish such links.
             url = parts._replace(scheme="https").geturl()
         try:
-            answer = http_client.request(
+            response = http_client.request(
                 "GET",
                 url,
                 headers=_HEADERS,
@@ -41,10 +41,10 @@ class CheckedTransport:
             )
         except (http_client.AddressForbidden, http_client.NoAnswer) as error:
             raise CatalogueFailed(_failure_of(error), host) from error
-        location, wait = answer.headers.get("location", ""), answer.headers.get("retry-after", "")
+        location, retry_after = response.headers.get("location", ""), response.headers.get("retry-after", "")
         with suppress(UnicodeError):  # Some servers send a Thai file name as raw UTF-8.
             location = location.encode("latin-1").decode()
-        return Reply(answer.status, answer.body, location, int(wait[:9]) if wait.isdecimal() else 0)
+        return Reply(response.status, response.body, location, int(retry_after[:9]) if retry_after.isdecimal() else 0)
 
 
 def _failure_of(error: Exception) -> Failure:

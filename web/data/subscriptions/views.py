@@ -110,8 +110,8 @@ def waiting_subscriptions(unit: str) -> int:
 def subscription_of_import(import_id: int) -> dict[str, object] | None:
     """Return the id and title of the subscription behind a preview."""
     with reading_at_hand() as read:
-        found = queries.subscription_offering(read.session, import_id)
-        return {"id": found.id, "title": found.title} if found else None
+        subscription = queries.subscription_offering(read.session, import_id)
+        return {"id": subscription.id, "title": subscription.title} if subscription else None
 
 
 def _save_schedule(subscription_id: int) -> Response | tuple[str, int]:
@@ -131,6 +131,7 @@ def _managed_catalogue(read: Reading) -> str:
 
 
 def _picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
+    """Query the CKAN site in the form, and render the datasets to choose from."""
     address = parse_address(request.form.get("address", ""))
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
     search, number = text_of(request.form.get("q", address.words)), page_number(values=request.form)
@@ -148,7 +149,9 @@ def _picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> 
             datasets=datasets,
             page=Page("page", number, total),
             selected=selected,
-            subscribed=queries.subscribed_datasets(read.session, unit, address.site, [one.id for one in datasets]),
+            subscribed=queries.subscribed_datasets(
+                read.session, unit, address.site, [dataset.id for dataset in datasets]
+            ),
             errors=errors,
         )
 
@@ -169,8 +172,14 @@ def _subscription_page(template: str, subscription_id: int, form: ScheduleForm |
 
 
 def _status(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, Any]:
-    ids = [one.id for one in subscriptions]
+    """Return the template context with the subscriptions' tables, running jobs and waiting previews."""
+    ids = [subscription.id for subscription in subscriptions]
     jobs = SubscriptionRefresher.running(read.session, *ids)
     tables = queries.tables_of(read.session, *ids)
-    previews = [one.stored.id for own in tables.values() for one in own if one.stored and one.stored.is_preview]
+    previews = [
+        status.stored.id
+        for statuses in tables.values()
+        for status in statuses
+        if status.stored and status.stored.is_preview
+    ]
     return {"tables": tables, "jobs": jobs, "previews": previews[:MOST_FILES], "words": labels}

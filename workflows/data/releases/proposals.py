@@ -28,26 +28,31 @@ class Proposal(NamedTuple):
 
 
 def propose(session: Session, measure: Measure, name: str, unit: str, terms: Terms) -> tuple[Proposal, Preview]:
-    """Preview a release without storing anything. Terms that were derived from the name or unit follow the new ones."""
-    new = checked(replace(description_of(measure), name=name, unit=measure.unit or unit), measure.catalogue)
-    if (other := find_measure(session, measure.catalogue, new.name, new.unit)) and other.id != measure.id:
+    """Preview a release without storing anything.
+
+    Terms that were derived from the old name or unit are updated to match the new ones.
+    """
+    renamed = checked(replace(description_of(measure), name=name, unit=measure.unit or unit), measure.catalogue)
+    if (other := find_measure(session, measure.catalogue, renamed.name, renamed.unit)) and other.id != measure.id:
         raise MeasureExists(field="name", name=other.name)
-    if new.name != measure.name:
-        tags = (keyword_of(new.name) if tag == keyword_of(measure.name) else tag for tag in terms.tags)
-        terms = replace(terms, notes=new.name if terms.notes == measure.name else terms.notes, keywords=", ".join(tags))
-    if not measure.unit and counts_people(new.unit):
+    if renamed.name != measure.name:
+        tags = (keyword_of(renamed.name) if tag == keyword_of(measure.name) else tag for tag in terms.tags)
+        terms = replace(
+            terms, notes=renamed.name if terms.notes == measure.name else terms.notes, keywords=", ".join(tags)
+        )
+    if not measure.unit and counts_people(renamed.unit):
         terms = replace(terms, hide_small=True)
-    preview = preview_release(session, measure, terms, name=new.name, unit=new.unit)
-    return Proposal(measure.id, new.name, new.unit, terms), preview
+    preview = preview_release(session, measure, terms, name=renamed.name, unit=renamed.unit)
+    return Proposal(measure.id, renamed.name, renamed.unit, terms), preview
 
 
 def release_all(uow: UnitOfWork, proposals: Sequence[Proposal], seen: Sequence[str]) -> None:
     """Rename and release all the measures or none. `seen` has the hash of each confirmed preview."""
     if len(seen) != len(proposals):
         raise ReleaseOutdated
-    for one, sha256 in zip(proposals, seen, strict=True):
-        measure = lock_measure(uow.session, one.measure_id, actor=uow.actor, now=uow.now)
-        named = replace(description_of(measure), name=one.name, unit=one.unit)
-        edit_measure(uow.session, measure.id, named, actor=uow.actor, now=uow.now)
+    for proposal, sha256 in zip(proposals, seen, strict=True):
+        measure = lock_measure(uow.session, proposal.measure_id, actor=uow.actor, now=uow.now)
+        description = replace(description_of(measure), name=proposal.name, unit=proposal.unit)
+        edit_measure(uow.session, measure.id, description, actor=uow.actor, now=uow.now)
         uow.session.flush()
-        release(uow, measure.id, one.terms, seen=sha256)
+        release(uow, measure.id, proposal.terms, seen=sha256)

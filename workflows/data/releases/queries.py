@@ -1,4 +1,4 @@
-"""Reads what is public. These queries need no permission, and never return an unreleased value."""
+"""Reads released data. These queries need no permission, and never return an unreleased value."""
 
 from __future__ import annotations
 
@@ -58,14 +58,14 @@ def list_releases(
     session: Session, catalogue: str = "", words: str = "", *, offset: int = 0, limit: int
 ) -> Sequence[Release]:
     """Return a page of the public measures, in an order that a new release of a measure does not change."""
-    wanted = select(Release).where(*_listed(catalogue, words)).order_by(Release.measure_id)
-    return session.scalars(wanted.offset(offset).limit(limit)).all()
+    query = select(Release).where(*_listed(catalogue, words)).order_by(Release.measure_id)
+    return session.scalars(query.offset(offset).limit(limit)).all()
 
 
 def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
     """Return the public measures that have changed since their release, the latest change first. For staff only."""
-    wanted = select(Measure).join(Release).where(*_listed(catalogue, ""), Measure.updated_at > Release.recorded_at)
-    return session.scalars(wanted.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH)).all()
+    query = select(Measure).join(Release).where(*_listed(catalogue, ""), Measure.updated_at > Release.recorded_at)
+    return session.scalars(query.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH)).all()
 
 
 def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
@@ -73,21 +73,21 @@ def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Rel
     public = ReleasedValue
     same = (Value.series_id == public.series_id) & (Value.period == public.period) & (Value.number == public.number)
     showing = select(public.release_id).join(Value, same).where(Value.batch_id.in_(batch_ids), is_current())
-    wanted = select(Release).where(_IS_PUBLIC, showing.where(public.release_id == Release.id).exists())
+    query = select(Release).where(_IS_PUBLIC, showing.where(public.release_id == Release.id).exists())
     measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).where(Value.batch_id.in_(batch_ids))
-    return session.scalars(wanted.where(Release.measure_id.in_(measures)).order_by(Release.measure_id)).all()
+    return session.scalars(query.where(Release.measure_id.in_(measures)).order_by(Release.measure_id)).all()
 
 
 def count_series(session: Session, release: Release, words: str = "") -> int:
     """Count the series of a release that have all these words in their label."""
-    wanted = select(func.count()).where(ReleasedSeries.release_id == release.id, *_with(ReleasedSeries.label, words))
-    return session.execute(wanted).scalar_one()
+    query = select(func.count()).where(ReleasedSeries.release_id == release.id, *_with(ReleasedSeries.label, words))
+    return session.execute(query).scalar_one()
 
 
 def list_series(session: Session, release: Release, *, limit: int) -> Sequence[ReleasedSeries]:
     """Return the series of a release, beginning with the main one."""
-    wanted = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
-    return session.scalars(wanted.limit(limit)).all()
+    query = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
+    return session.scalars(query.limit(limit)).all()
 
 
 def main_series(session: Session, release: Release) -> ReleasedSeries:
@@ -96,24 +96,27 @@ def main_series(session: Session, release: Release) -> ReleasedSeries:
 
 
 def largest_series(
-    session: Session, release: Release, beside: PublicValue, words: str = "", *, offset: int, limit: int
+    session: Session, release: Release, reference: PublicValue, words: str = "", *, offset: int, limit: int
 ) -> Sequence[ReleasedSeries]:
-    """Return a page of the series of a release, from the largest to the smallest in the period of one value."""
+    """Return a page of a release's series, ordered by their number in the period of `reference`.
+
+    The largest number comes first.
+    """
     number = select(ReleasedValue.number.cast(Numeric)).where(
         ReleasedValue.release_id == release.id,
         ReleasedValue.series_id == ReleasedSeries.series_id,
-        ReleasedValue.period == beside.period,
-        ReleasedSeries.period_kind == beside.series.period_kind,
+        ReleasedValue.period == reference.period,
+        ReleasedSeries.period_kind == reference.series.period_kind,
     )
-    wanted = select(ReleasedSeries).filter_by(release_id=release.id).where(*_with(ReleasedSeries.label, words))
-    wanted = wanted.order_by(number.scalar_subquery().desc().nulls_last(), ReleasedSeries.position)
-    return session.scalars(wanted.offset(offset).limit(limit)).all()
+    query = select(ReleasedSeries).filter_by(release_id=release.id).where(*_with(ReleasedSeries.label, words))
+    query = query.order_by(number.scalar_subquery().desc().nulls_last(), ReleasedSeries.position)
+    return session.scalars(query.offset(offset).limit(limit)).all()
 
 
 def dimension_names(session: Session, release: Release) -> list[str]:
     """Return the sorted names of the dimensions that any series of a release has."""
-    wanted = select(ReleasedSeries.dimensions).filter_by(release_id=release.id).execution_options(yield_per=_BATCH)
-    return sorted({name for dimensions in session.scalars(wanted) for name in dimensions})
+    query = select(ReleasedSeries.dimensions).filter_by(release_id=release.id).execution_options(yield_per=_BATCH)
+    return sorted({name for dimensions in session.scalars(query) for name in dimensions})
 
 
 def released_values(
@@ -121,17 +124,21 @@ def released_values(
 ) -> Iterator[PublicValue]:
     """Stream the values of a release by series and period. A release never changes, so a document can cite its id."""
     value, sources = ReleasedValue, release.description.sources
-    wanted = select(value.series_id, value.period, value.number, value.status, value.source)
-    wanted = wanted.where(value.release_id == release.id, *([value.period == period] if period else []))
-    every = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
-    groups = session.scalars(every.execution_options(yield_per=_SERIES)).partitions() if series is None else [series]
+    query = select(value.series_id, value.period, value.number, value.status, value.source)
+    query = query.where(value.release_id == release.id, *([value.period == period] if period else []))
+    all_series = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
+    groups = (
+        session.scalars(all_series.execution_options(yield_per=_SERIES)).partitions() if series is None else [series]
+    )
     # A join would depend on table statistics, which are outdated just after a release.
     for group in filter(None, groups):
-        by_id = {one.series_id: one for one in group}
-        order = case({one.series_id: one.position for one in group}, value=value.series_id)
-        rows = wanted.where(value.series_id.in_(by_id)).order_by(order, value.period)
-        for series_id, when, number, status, source in session.execute(rows.execution_options(yield_per=_BATCH)):
-            yield PublicValue(by_id[series_id], when, number, status, sources[source])
+        by_id = {member.series_id: member for member in group}
+        order = case({member.series_id: member.position for member in group}, value=value.series_id)
+        rows = query.where(value.series_id.in_(by_id)).order_by(order, value.period)
+        for series_id, value_period, number, status, source in session.execute(
+            rows.execution_options(yield_per=_BATCH)
+        ):
+            yield PublicValue(by_id[series_id], value_period, number, status, sources[source])
 
 
 def _listed(catalogue: str, words: str) -> list[ColumnElement[bool]]:

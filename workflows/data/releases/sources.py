@@ -23,7 +23,7 @@ def unsourced_batches(session: Session, measure_ids: Collection[int]) -> dict[in
     batches = defaultdict(set)
     for measure_id, batch in session.execute(query.distinct()):
         batches[measure_id].add(batch)
-    return {measure_id: frozenset(found) for measure_id, found in batches.items()}
+    return {measure_id: frozenset(measure_batches) for measure_id, measure_batches in batches.items()}
 
 
 def stated_source(session: Session, batches: Collection[Batch]) -> str:

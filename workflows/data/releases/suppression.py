@@ -1,6 +1,6 @@
 """Protects the people in a table. It recognises rows about individuals, and chooses the values to hide.
 
-No small count is shown, or follows from one total minus its other parts, or from a rate in the same row.
+A small count is never shown, and cannot be derived from one total minus its other parts or from a rate in the same row.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from workflows.imports.readers.values.name_titles import split_title
 
 THRESHOLD: Final = 5
 HIDDEN: Final = "hidden"
-_SAMPLE_ROWS: Final = 24  # in which sums of columns are sought
+_SAMPLE_ROWS: Final = 24  # the number of rows in which to look for columns that add up
 _FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
 _STRIDES: Final = (1, 2, 3, 4)  # as in male, female, total, male, female, total
 _RATE_BASES: Final = (100, 1_000, 10_000, 100_000)
@@ -49,7 +49,7 @@ class Cell(NamedTuple):
     period: str
     kind: str
     area: str
-    parents: tuple[str, ...] = ()  # the areas around it, the nearest first
+    parents: tuple[str, ...] = ()  # the areas that contain this one, nearest first
     level: str = ""
     dimensions: frozenset[tuple[str, str]] = frozenset()
     is_total: bool = False
@@ -57,23 +57,23 @@ class Cell(NamedTuple):
 
     @property
     def row(self) -> Hashable:
-        """What the cell shares with the cells beside it in other columns."""
+        """The key that the cell shares with the other cells of its row."""
         return self.area, self.dimensions, self.kind, self.period
 
 
 def are_individuals(heading: str, labels: Collection[str]) -> bool:
-    """Tell whether the distinct labels under a heading stand for single people."""
-    labels = [_ROW_NUMBER.sub("", one.strip()) or one for one in labels if one.strip()]
+    """Return whether the distinct labels under a heading identify single people."""
+    labels = [_ROW_NUMBER.sub("", label.strip()) or label for label in labels if label.strip()]
     if not labels:
         return False
     if _IDENTIFYING_HEADING.search(heading):
         return True
-    rows = [one for one in labels if not _TOTAL_LABEL.match(one)]
+    rows = [label for label in labels if not _TOTAL_LABEL.match(label)]
     return 2 * sum(map(_is_person, rows)) > len(rows)
 
 
 def _is_person(label: str) -> bool:
-    """Tell whether a label begins with a titled full name, or was masked when it was imported."""
+    """Return whether a label begins with a titled full name, or was masked when it was imported."""
     if label in {NO_NAME, NO_NUMBER} or PUBLIC_OUTPUT.pieces(label)[0][1] == NAME:
         return True
     title, name = split_title(_REMARK.sub("", label))
@@ -89,30 +89,30 @@ def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0
         return hidden
     groups = _groups(cells) + [(members, False) for members in _sums_across_columns(cells)]
     groups_of = defaultdict(list)
-    for number, (members, _is_line) in enumerate(groups):
+    for group_index, (members, _is_one_dimension) in enumerate(groups):
         for index in members:
-            groups_of[index].append(number)
+            groups_of[index].append(group_index)
     waiting, protected = deque(sorted(hidden)), set()
     while waiting:
-        for number in groups_of[waiting.popleft()]:
-            if number not in protected:
-                protected.add(number)  # hiding more cells later cannot expose this group again
-                members, is_line = groups[number]
-                more = _complement(cells, members, hidden, is_line=is_line)
-                hidden.update(more)
-                waiting.extend(more)
+        for group_index in groups_of[waiting.popleft()]:
+            if group_index not in protected:
+                protected.add(group_index)  # hiding more cells later cannot expose this group again
+                members, is_one_dimension = groups[group_index]
+                complement = _complement(cells, members, hidden, is_line=is_one_dimension)
+                hidden.update(complement)
+                waiting.extend(complement)
     return hidden
 
 
 def revealing_rates(rates: Sequence[Cell], counts: Sequence[Cell], hidden: Collection[int]) -> set[int]:
     """Return the indexes of the rates that are calculated from a hidden count and another count of their row."""
-    rows, found = _rows(counts), set()
+    rows, revealing = _rows(counts), set()
     for index, rate in enumerate(rates):
         pairs = permutations(rows.get(rate.row, {}).values(), 2)
         secret = ((counts[part], counts[whole]) for part, whole in pairs if part in hidden or whole in hidden)
         if any(_is_rate(rate.number, part.number, whole.number) for part, whole in secret):
-            found.add(index)
-    return found
+            revealing.add(index)
+    return revealing
 
 
 def _is_rate(rate: Decimal, part: Decimal, whole: Decimal) -> bool:
@@ -157,7 +157,7 @@ def _adding_columns(rows: Sequence[_Numbers]) -> Iterator[tuple[int, ...]]:
     positions = [_positions_by_number(row) for row in sample]
     for parts in sorted(_possible_parts(range(len(rows[0])))):
         sums = (sum(numbers) for numbers in map(itemgetter(*parts), sample))
-        totals = [found.get(number, ()) for found, number in zip(positions, sums, strict=True) if number]
+        totals = [by_number.get(number, ()) for by_number, number in zip(positions, sums, strict=True) if number]
         for total, count in Counter(chain.from_iterable(totals)).items():
             if 2 * count >= len(totals) and total not in parts and _adds_up(rows, total, parts):
                 yield total, *parts
@@ -180,7 +180,7 @@ def _positions_by_number(row: _Numbers) -> dict[Decimal | int, list[int]]:
 
 
 def _adds_up(rows: Sequence[_Numbers], total: int, parts: tuple[int, ...]) -> bool:
-    """Tell whether at least half of the rows add up. Rows such as 0 = 0 + 0 prove nothing and are not counted.
+    """Return whether at least half of the rows add up. Rows such as 0 = 0 + 0 are not counted.
 
     One row must have two parts above zero, because 7 = 7 + 0 also holds for unrelated columns with many zeros.
     """
@@ -191,41 +191,45 @@ def _adds_up(rows: Sequence[_Numbers], total: int, parts: tuple[int, ...]) -> bo
 
 
 def _possible_parts(columns: Sequence[int]) -> Iterable[tuple[int, ...]]:
+    """Return the sets of columns that may form a sum. Wide tables get only pairs and evenly spaced sets."""
     if len(columns) <= _FEW_COLUMNS:
         return [parts for size in range(2, len(columns)) for parts in combinations(columns, size)]
-    runs = (
+    spaced = (
         tuple(columns[first : last + 1 : stride])
         for stride in _STRIDES
         for first in range(len(columns))
         for last in range(first + stride, len(columns), stride)
     )
-    return {*combinations(columns, 2), *runs}
+    return {*combinations(columns, 2), *spaced}
 
 
 def _complement(cells: Sequence[Cell], members: list[int], hidden: set[int], *, is_line: bool) -> list[int]:
-    """Return the smallest cells with which a group has two hidden numbers that could be split in several ways."""
+    """Return the further cells to hide, so that a group's hidden numbers cannot be worked out.
+
+    The group needs two hidden numbers whose sum can be split in several ways. The smallest cells are chosen.
+    """
     numbers = [cells[index].number for index in members if index in hidden]
     visible = sorted(set(members) - hidden, key=lambda index: (not cells[index].number, cells[index].number, index))
     is_ambiguous = len(numbers) > 1 and sum(numbers) >= THRESHOLD and set(numbers) != {THRESHOLD - 1}
-    more = [] if is_ambiguous else [index for index in visible[:1] if cells[index].number or len(numbers) == 1]
+    to_hide = [] if is_ambiguous else [index for index in visible[:1] if cells[index].number or len(numbers) == 1]
     totals = sorted((index for index in members if cells[index].is_total), key=lambda index: cells[index].number)
     if is_line and len(totals) < len(members):
         # A table does not say which rows a subtotal covers, so only the largest total stays visible.
-        more += [index for index in totals[:-1] if index not in hidden]
-    return more
+        to_hide += [index for index in totals[:-1] if index not in hidden]
+    return to_hide
 
 
 def _groups(cells: Sequence[Cell]) -> list[tuple[list[int], bool]]:
     """Return the sets of parts with their total, and whether each runs along a single dimension."""
-    at = {(cell.column, cell.row): index for index, cell in enumerate(cells)}
+    index_of = {(cell.column, cell.row): index for index, cell in enumerate(cells)}
     kinds = tuple(sorted({cell.kind for cell in cells}))
     groups: dict[Hashable, tuple[list[int], bool]] = {}
     for index, cell in enumerate(cells):
         for axis, detail, row in _sums(cell, kinds):
             total = cell.column, row
             # The total of a dimension or of the nearest area is often published elsewhere.
-            if total in at or axis in {"dimension", "table", "nearest"}:
-                start = [at[total]] if total in at else []
+            if total in index_of or axis in {"dimension", "table", "nearest"}:
+                start = [index_of[total]] if total in index_of else []
                 groups.setdefault((axis, detail, total), (start, axis == "dimension"))[0].append(index)
     return [group for group in groups.values() if len(group[0]) > 1]
 
@@ -247,6 +251,7 @@ def _sums(
 
 @lru_cache(maxsize=4096)
 def _periods_around(period: str, kind: str, kinds: tuple[str, ...]) -> list[tuple[str, str]]:
+    """Return the kind and the period of each period of another kind that fully contains this one."""
     first, last = first_day(period, kind), last_day(period, kind)
     others = ((other, containing(first, other)) for other in kinds if other != kind)
     return [(other, around) for other, around in others if around == containing(last, other)]

@@ -65,16 +65,16 @@ class Ckan:
 
     def search(self, words: str, fq: str, *, start: int, rows: int) -> tuple[list[Dataset], int]:
         """Return one page of datasets, and the number of all matches. A site may cap `rows`."""
-        found: list[Dataset] = []
+        datasets: list[Dataset] = []
         while True:
-            paging = {"start": start + len(found), "rows": rows - len(found), "sort": "score desc, name asc"}
+            paging = {"start": start + len(datasets), "rows": rows - len(datasets), "sort": "score desc, name asc"}
             result = self._action("package_search", q=words, fq=fq, **paging)
             count, packages = result.get("count"), objects_of(result.get("results"))
             if not isinstance(count, int):
                 raise CatalogueFailed(Failure.NOT_CKAN)
-            found += [read_dataset(self._site, one) for one in packages[: rows - len(found)]]
-            if not packages or len(found) >= min(rows, count - start):
-                return found, count
+            datasets += [read_dataset(self._site, package) for package in packages[: rows - len(datasets)]]
+            if not packages or len(datasets) >= min(rows, count - start):
+                return datasets, count
 
     def table(self, resource: Resource) -> bytes:
         """Return a resource as a file. The original is preferred, as its DataStore copy lacks titles and sheets."""
@@ -102,8 +102,11 @@ class Ckan:
         offset, first_shape, last_id = 0, None, None
         for _page in range(MAX_PAGES):
             page = self._action("datastore_search", resource_id=resource_id, limit=PAGE_ROWS, offset=offset, sort="_id")
-            names = [str(one.get("id")) for one in objects_of(page.get("fields"))]
-            names, records = [one for one in names if one not in {"_id", "_full_text"}], objects_of(page.get("records"))
+            names = [str(field.get("id")) for field in objects_of(page.get("fields"))]
+            names, records = (
+                [name for name in names if name not in {"_id", "_full_text"}],
+                objects_of(page.get("records")),
+            )
             is_exact = isinstance(page.get("total"), int) and not page.get("total_was_estimated")
             total = page["total"] if is_exact else None
             offset += len(records)
@@ -112,7 +115,7 @@ class Ckan:
             if first_shape is None:
                 first_shape = names, total
                 yield names
-            is_repeated = last_id is not None and any(one.get("_id") == last_id for one in records)
+            is_repeated = last_id is not None and any(record.get("_id") == last_id for record in records)
             if (names, total) != first_shape or is_repeated or (not records and offset < (total or 0)):
                 raise CatalogueFailed(Failure.INCOMPLETE)
             yield from ([record.get(name) for name in names] for record in records)
@@ -122,6 +125,7 @@ class Ckan:
         raise CatalogueFailed(Failure.OVER_LIMIT)
 
     def _action(self, action: str, **parameters: object) -> dict[str, Any]:
+        """Call an API action and return its result, or raise `CatalogueFailed`."""
         query = urlencode({name: value for name, value in parameters.items() if value != ""})
         reply = self._get(f"api/3/action/{action}?{query}", MAX_JSON_BYTES)
         try:
@@ -131,14 +135,14 @@ class Ckan:
         if not isinstance(body, dict) or "success" not in body:
             raise _failure(reply, Failure.NOT_CKAN if reply.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else None)
         if body["success"] is not True or reply.status != HTTPStatus.OK:
-            kind = "".join(text_of(one.get("__type"), 60) for one in objects_of([body.get("error")]))
+            kind = "".join(text_of(error.get("__type"), 60) for error in objects_of([body.get("error")]))
             raise _failure(reply, _BY_ERROR_TYPE.get(kind), kind)
         if not isinstance(result := body.get("result"), dict):
             raise CatalogueFailed(Failure.NOT_CKAN)
         return result
 
     def _get(self, target: str, max_bytes: int) -> Reply:
-        """Follow redirects here, so that the transport checks every address."""
+        """Send a GET request. Redirects are followed here, so that the transport checks every URL."""
         url = f"{self._site}/"
         for _request in range(MAX_REDIRECTS + 1):
             if (seconds := self._deadline - time.monotonic()) <= 0:
@@ -156,6 +160,7 @@ class Ckan:
 
 
 def _failure(reply: Reply, failure: Failure | None = None, detail: str = "") -> CatalogueFailed:
+    """Return the error for a failed response. Unless `failure` is given, the HTTP status decides."""
     other = Failure.SERVER_ERROR if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR else Failure.REJECTED
     failure = failure or _BY_STATUS.get(reply.status, other)
     return CatalogueFailed(failure, f"HTTP {reply.status} {detail}".strip(), retry_after=reply.retry_after)

@@ -1,4 +1,4 @@
-"""What a planning office does with its subscriptions."""
+"""The commands with which a planning office manages its subscriptions."""
 
 from __future__ import annotations
 
@@ -62,7 +62,9 @@ def configure(uow: UnitOfWork, subscription_id: int, *, interval_days: int, owne
 def decline(uow: UnitOfWork, subscription_id: int, import_id: int) -> None:
     """Discard a preview. The same changes are not offered again."""
     subscription = _managed(uow, subscription_id)
-    waiting = {one.import_id: one for one in sync_decisions(uow, subscription) if one.state == TableState.WAITING}
+    waiting = {
+        table.import_id: table for table in sync_decisions(uow, subscription) if table.state == TableState.WAITING
+    }
     if import_id not in waiting:
         raise PreviewOutdated
     close_preview(uow, waiting[import_id], TableState.DECLINED)
@@ -97,6 +99,7 @@ def _managed(uow: UnitOfWork, subscription_id: int, *, lock: bool = True) -> Sub
 
 
 def _reset_table(uow: UnitOfWork, subscription_id: int, table_id: int) -> SubscribedTable:
+    """Queue a refresh, and clear a table's hashes and failure so that it counts as never read."""
     refresh_now(uow, subscription_id)
     for table in sync_decisions(uow, _managed(uow, subscription_id)):
         if table.id == table_id:

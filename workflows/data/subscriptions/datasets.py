@@ -62,8 +62,8 @@ class Dataset:
     """The names of the other resources."""
 
     def measure_name(self, table: Resource) -> str:
-        """Name what a table measures, in case it does not say. Files that differ only by year share a name."""
-        subjects = {one.id: _YEARS.sub("", one.subject).strip(" _-()") for one in self.tables}
+        """Return the measure name for a table that states none. Files that differ only by year share a name."""
+        subjects = {resource.id: _YEARS.sub("", resource.subject).strip(" _-()") for resource in self.tables}
         subject = subjects[table.id]
         if len(set(subjects.values())) == 1 or subject in self.title:
             return self.title
@@ -74,11 +74,11 @@ def read_dataset(site: str, package: object) -> Dataset:
     """Read a result of `package_show` or `package_search`."""
     if not isinstance(package, dict) or not (key := text_of(package.get("id")) or text_of(package.get("name"))):
         raise CatalogueFailed(Failure.NOT_CKAN)
-    fields = {text_of(one.get("key")): one.get("value") for one in objects_of(package.get("extras"))} | package
+    fields = {text_of(extra.get("key")): extra.get("value") for extra in objects_of(package.get("extras"))} | package
     name, modified_on = text_of(fields.get("name")) or key, _day(fields.get("metadata_modified"))
-    organisation = "".join(text_of(one.get("title")) for one in objects_of([fields.get("organization")]))
-    active = [one for one in objects_of(fields.get("resources")) if one.get("state") != "deleted"]
-    resources = {one.id: one for one in (_resource(each, fields) for each in active)}
+    organisation = "".join(text_of(entry.get("title")) for entry in objects_of([fields.get("organization")]))
+    active = [entry for entry in objects_of(fields.get("resources")) if entry.get("state") != "deleted"]
+    resources = {resource.id: resource for resource in (_resource(entry, fields) for entry in active)}
     tables = _select_tables(list(resources.values()))
     return Dataset(
         id=key,
@@ -91,18 +91,18 @@ def read_dataset(site: str, package: object) -> Dataset:
             for resource in resources.values()
             if resource.id in tables
         ),
-        skipped=tuple(one.name for one in resources.values() if one.id not in tables),
+        skipped=tuple(resource.name for resource in resources.values() if resource.id not in tables),
     )
 
 
-def text_of(value: object, longest: int = 200) -> str:
+def text_of(value: object, max_length: int = 200) -> str:
     """Return a JSON string as text that both databases can store. Any other value gives an empty string."""
-    return _UNSTORABLE.sub(" ", value[:longest]).strip() if isinstance(value, str) else ""
+    return _UNSTORABLE.sub(" ", value[:max_length]).strip() if isinstance(value, str) else ""
 
 
 def objects_of(value: object) -> list[dict[str, Any]]:
     """Return the objects in a JSON array."""
-    return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
+    return [element for element in value if isinstance(element, dict)] if isinstance(value, list) else []
 
 
 def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Resource:
@@ -110,14 +110,14 @@ def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Re
     file_name = text_of(unquote(url.partition("?")[0].rpartition("/")[2]))
     hints = (file_name, text_of(fields.get("format")), text_of(fields.get("mimetype")))
     words = (_ALIASES.get(word, word) for word in (re.split(r"\W", hint.lower())[-1] for hint in hints))
-    found = next((word for word in words if word in (*FORMATS, "pdf", "zip")), "")
+    file_format = next((word for word in words if word in (*FORMATS, "pdf", "zip")), "")
     is_datastore = fields.get("url_type") == "datastore"
     unit = published_unit(_unit_fields(dataset, ""), _unit_fields(fields, "resource_"))
     return Resource(
         id=text_of(fields.get("id")) or url,
         name=text_of(fields.get("name")) or file_name,
         url=url,
-        format=found if url and found in FORMATS and not is_datastore else "",
+        format=file_format if url and file_format in FORMATS and not is_datastore else "",
         has_datastore=is_datastore or str(fields.get("datastore_active")).lower() == "true",
         # CKAN sets `last_modified` only for uploads. Its own pages show `created` for a link.
         modified_on=_day(fields.get("last_modified")) or _day(fields.get("created")),
@@ -129,13 +129,15 @@ def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Re
 def _select_tables(resources: list[Resource]) -> set[str]:
     """Select the newest format of each table. Files with the same name and format are different tables."""
     by_subject: dict[str, list[Resource]] = {}
-    for one in resources:
-        if (one.format or one.has_datastore) and not _DICTIONARY.search(one.name):
-            by_subject.setdefault(one.subject.casefold(), []).append(one)
+    for resource in resources:
+        if (resource.format or resource.has_datastore) and not _DICTIONARY.search(resource.name):
+            by_subject.setdefault(resource.subject.casefold(), []).append(resource)
     selected: set[str] = set()
     for group in by_subject.values():
-        best = max(group, key=lambda one: (one.modified_on or dt.date.min, -(*FORMATS, "").index(one.format)))
-        selected.update(one.id for one in group if one.format == best.format)
+        best = max(
+            group, key=lambda resource: (resource.modified_on or dt.date.min, -(*FORMATS, "").index(resource.format))
+        )
+        selected.update(resource.id for resource in group if resource.format == best.format)
     return selected
 
 

@@ -34,11 +34,16 @@ class Failure(StrEnum):
 
 TEMPORARY: Final = frozenset(
     {
-        Failure.UNREACHABLE, Failure.PROXY, Failure.TIMEOUT, Failure.NOT_CKAN, Failure.RATE_LIMITED,
-        Failure.SERVER_ERROR, Failure.INCOMPLETE,
+        Failure.UNREACHABLE,
+        Failure.PROXY,
+        Failure.TIMEOUT,
+        Failure.NOT_CKAN,
+        Failure.RATE_LIMITED,
+        Failure.SERVER_ERROR,
+        Failure.INCOMPLETE,
     }
-)  # fmt: skip
-"""These are retried before the owner is notified. A maintenance page gives `NOT_CKAN`."""
+)
+"""The failures that are retried before the owner is notified. A maintenance page gives `NOT_CKAN`."""
 
 
 class CatalogueFailed(DomainError):

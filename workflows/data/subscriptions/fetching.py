@@ -44,7 +44,7 @@ class FetchedTable:
     parsed: Parsed | None = None
     """None if the file has not changed or was not read."""
     fingerprint: str = ""
-    """Identifies what the owner has to review. It is empty if there is nothing."""
+    """A hash of the changes that the owner has to review, or an empty string if there are none."""
     error: CatalogueFailed | None = None
 
 
@@ -62,9 +62,9 @@ def fetch(
         raise CatalogueFailed(Failure.OVER_LIMIT if dataset.tables else Failure.NO_TABLES)
     with engine.reading() as read:
         tables = _match(tables_of(read.session, subscription_id)[subscription_id], dataset.tables)
-    wanted = [one for one in tables if not one.is_ignored]
-    for done, table in enumerate(wanted):
-        progress.report(done, len(wanted))
+    active = [table for table in tables if not table.is_ignored]
+    for done, table in enumerate(active):
+        progress.report(done, len(active))
         try:
             content = ckan.table(table.resource)
             if (sha256 := hashlib.sha256(content).hexdigest()) != table.sha256:
@@ -87,9 +87,11 @@ def _match(known: list[TableStatus], resources: Sequence[Resource]) -> list[Fetc
         pairs[resources[0]] = known.pop()
     for is_same in _SAME_TABLE:
         for resource in resources:
-            if resource not in pairs and (found := next((one for one in known if is_same(one, resource)), None)):
-                pairs[resource] = found
-                known.remove(found)
+            if resource not in pairs and (
+                match := next((candidate for candidate in known if is_same(candidate, resource)), None)
+            ):
+                pairs[resource] = match
+                known.remove(match)
     tables = [FetchedTable(resource) for resource in resources]
     for table in tables:
         if status := pairs.get(table.resource):
@@ -112,6 +114,7 @@ def _forget_outdated_unit(table: FetchedTable) -> None:
 
 
 def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
+    """Parse a file with the owner's saved answers, and store the result and its fingerprint in `table`."""
     resource, answers = table.resource, table.answers
     options = DataOptions(
         source=answers.options.get("source", ""),
@@ -151,6 +154,9 @@ def _to_review(read: UnitOfWork, catalogue: str, name: str, parsed: Parsed) -> t
         sheets = parsed.source.sheets if parsed.source else ()
         return ["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)], 0
     comparison = compare(read.session, catalogue, name, parsed.content, now=read.now)
-    written = (one.observation for one in comparison.changes.items if one.outcome in WRITTEN)
-    lines = [repr(one._replace(number=None if one.number is None else one.number.normalize())) for one in written]
+    written = (change.observation for change in comparison.changes.items if change.outcome in WRITTEN)
+    lines = [
+        repr(observation._replace(number=None if observation.number is None else observation.number.normalize()))
+        for observation in written
+    ]
     return lines, len(comparison.table.rejected)

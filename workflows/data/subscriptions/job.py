@@ -48,7 +48,10 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
 
     @classmethod
     def request(cls, uow: UnitOfWork, subscription_id: int) -> None:
-        """Queue a refresh. Call this before locking the subscription, as a job that ends locks in that order."""
+        """Queue a refresh.
+
+        Call this before locking the subscription, because a finishing job also locks its queue row first.
+        """
         cls.enqueue(uow, RefreshSubscription(subscription_id), key=str(subscription_id))
 
     @classmethod

@@ -12,7 +12,7 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class TableState(StrEnum):
-    """What became of the latest version of a table."""
+    """The review state of the latest version of a table."""
 
     CURRENT = "current"  # It was imported, or it would change nothing.
     WAITING = "waiting"
@@ -43,9 +43,9 @@ class Subscription(Base):
     checked_at: Mapped[Moment | None]
     failure: Mapped[Txt] = mapped_column(default="")
     failure_detail: Mapped[Txt] = mapped_column(default="")
-    failures: Mapped[int] = mapped_column(default=0)  # consecutive
+    failures: Mapped[int] = mapped_column(default=0)  # the number of consecutive failures
     reported_failure: Mapped[Txt] = mapped_column(default="")
-    notices: Mapped[int] = mapped_column(default=0)  # numbers its notifications
+    notices: Mapped[int] = mapped_column(default=0)  # a counter that makes each notification's key unique
 
 
 class SubscribedTable(Base):
@@ -59,8 +59,8 @@ class SubscribedTable(Base):
     name: Mapped[Txt]
     state: Mapped[Txt] = mapped_column(index=True)  # the worker polls for previews that were imported
     import_id: Mapped[int | None] = mapped_column(BIG)  # no foreign key, because imports expire
-    sha256: Mapped[Txt] = mapped_column(default="")  # of the file
-    fingerprint: Mapped[Txt] = mapped_column(default="")  # of the changes that were offered last
+    sha256: Mapped[Txt] = mapped_column(default="")  # the hash of the downloaded file
+    fingerprint: Mapped[Txt] = mapped_column(default="")  # the hash of the changes that were offered last
     answers: Mapped[Txt] = mapped_column(default="{}")  # JSON: `Answers`
     failure: Mapped[Txt] = mapped_column(default="")
     failure_detail: Mapped[Txt] = mapped_column(default="")

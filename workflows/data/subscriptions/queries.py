@@ -48,10 +48,10 @@ def managed_subscription(
 ) -> Subscription:
     """Return a subscription that the person manages, or raise `SubscriptionNotFound`."""
     query = select(Subscription).filter_by(id=min(subscription_id, 2**63 - 1))
-    found = session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
-    if found is None or not access.may_manage(found.catalogue):
+    subscription = session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
+    if subscription is None or not access.may_manage(subscription.catalogue):
         raise SubscriptionNotFound
-    return found
+    return subscription
 
 
 def subscription_offering(session: Session, import_id: int) -> Subscription | None:
@@ -74,7 +74,7 @@ def count_subscriptions(session: Session, catalogue: str, *, waiting: bool = Fal
 
 
 def subscribed_datasets(session: Session, catalogue: str, site: str, datasets: Collection[str]) -> set[str]:
-    """Return those of a site's datasets to which a catalogue subscribes."""
+    """Return the ids in `datasets` to which a catalogue already subscribes on this site."""
     query = select(Subscription.dataset).filter_by(catalogue=catalogue, site=site)
     return set(session.scalars(query.where(Subscription.dataset.in_(datasets))))
 
@@ -83,12 +83,12 @@ def tables_of(session: Session, *subscription_ids: int) -> defaultdict[int, list
     """Return the tables of each subscription."""
     query = select(SubscribedTable, StoredImport).outerjoin(StoredImport, StoredImport.id == SubscribedTable.import_id)
     query = query.where(SubscribedTable.subscription_id.in_(subscription_ids)).order_by(SubscribedTable.id)
-    found = defaultdict(list)
+    tables = defaultdict(list)
     for table, stored in session.execute(query):
-        found[table.subscription_id].append(TableStatus(table, stored))
-    return found
+        tables[table.subscription_id].append(TableStatus(table, stored))
+    return tables
 
 
 def possible_owners(session: Session, catalogue: str, now: dt.datetime) -> list[str]:
     """Return the ids of the people who manage a catalogue."""
-    return sorted({one.person for one in holders_of(session, planner_of(catalogue), now)})
+    return sorted({holder.person for holder in holders_of(session, planner_of(catalogue), now)})

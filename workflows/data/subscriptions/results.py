@@ -25,17 +25,22 @@ _LONGEST_RETRY_AFTER: Final = dt.timedelta(days=1)
 _SKIPPED_SHOWN: Final = 50
 
 
-def save_refresh(uow: UnitOfWork, subscription: Subscription, dataset: Dataset, found: Sequence[FetchedTable]) -> None:
+def save_refresh(
+    uow: UnitOfWork, subscription: Subscription, dataset: Dataset, fetched_tables: Sequence[FetchedTable]
+) -> None:
     """Store a preview of each table that has new changes. No value is written."""
     subscription.title, subscription.url, subscription.publisher = dataset.title, dataset.url, dataset.publisher
     subscription.skipped = "\n".join(dataset.skipped[:_SKIPPED_SHOWN])
-    known = {one.id: one for one in sync_decisions(uow, subscription)}
-    tables = [known.pop(one.table_id) if one.table_id in known else _new_table(uow, subscription, one) for one in found]
+    known = {table.id: table for table in sync_decisions(uow, subscription)}
+    tables = [
+        known.pop(fetched.table_id) if fetched.table_id in known else _new_table(uow, subscription, fetched)
+        for fetched in fetched_tables
+    ]
     for removed in known.values():
         close_preview(uow, removed, TableState.IGNORED)
         uow.session.delete(removed)
-    has_news = False
-    for table, fetched in zip(tables, found, strict=True):
+    has_changes = False
+    for table, fetched in zip(tables, fetched_tables, strict=True):
         table.resource, table.name = fetched.resource.id, fetched.resource.name
         table.failure, table.failure_detail = _columns(fetched.error)
         if fetched.parsed is None or table.state == TableState.IGNORED:
@@ -43,15 +48,15 @@ def save_refresh(uow: UnitOfWork, subscription: Subscription, dataset: Dataset, 
         table.sha256 = fetched.sha256
         if fetched.fingerprint and fetched.fingerprint == table.fingerprint:
             continue
-        offered = {one.fingerprint for one in tables if one.state in {TableState.WAITING, TableState.DECLINED}}
+        offered = {other.fingerprint for other in tables if other.state in {TableState.WAITING, TableState.DECLINED}}
         is_new = fetched.fingerprint not in {"", *offered}  # A copy of another table needs no second review.
         close_preview(uow, table, TableState.WAITING if is_new else TableState.CURRENT)
         table.fingerprint, table.answers = fetched.fingerprint, fetched.answers.to_json()
         if is_new:
             stored = add_import(uow, ImportKind.DATA, subscription.catalogue, table.name, fetched.parsed)
-            stored.person_id, table.import_id, has_news = subscription.owner_id, stored.id, True
-    finish_refresh(uow, subscription, next((one.error for one in found if one.error), None))
-    if has_news:
+            stored.person_id, table.import_id, has_changes = subscription.owner_id, stored.id, True
+    finish_refresh(uow, subscription, next((fetched.error for fetched in fetched_tables if fetched.error), None))
+    if has_changes:
         _notify(uow, subscription, failed=False)
 
 
@@ -65,8 +70,8 @@ def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: Catalogue
     subscription.failures += 1
     cause = "temporary" if error.failure in TEMPORARY else error.failure.value
     if error.failure in TEMPORARY and subscription.failures <= len(RETRY_DELAYS):
-        asked = min(dt.timedelta(seconds=error.retry_after), _LONGEST_RETRY_AFTER)
-        subscription.next_at = uow.now + max(RETRY_DELAYS[subscription.failures - 1], asked)
+        requested_delay = min(dt.timedelta(seconds=error.retry_after), _LONGEST_RETRY_AFTER)
+        subscription.next_at = uow.now + max(RETRY_DELAYS[subscription.failures - 1], requested_delay)
     elif subscription.reported_failure != cause:
         subscription.reported_failure = cause
         _notify(uow, subscription, failed=True)
@@ -84,9 +89,9 @@ def sync_decisions(uow: UnitOfWork, subscription: Subscription) -> list[Subscrib
         status.table.state, status.table.answers = status.state.value, answers_of(status).to_json()
         if status.is_expired:
             status.table.fingerprint = ""
-    if not subscription.failure and all(one.state is not TableState.WAITING for one in statuses):
+    if not subscription.failure and all(status.state is not TableState.WAITING for status in statuses):
         dismiss_notice(uow, subscription)
-    return [one.table for one in statuses]
+    return [status.table for status in statuses]
 
 
 def close_preview(uow: UnitOfWork, table: SubscribedTable, state: TableState) -> None:
@@ -120,8 +125,8 @@ def _notify(uow: UnitOfWork, subscription: Subscription, *, failed: bool) -> Non
     """Notify the owner, or the whole planning office if the owner has left it."""
     dismiss_notice(uow, subscription)
     subscription.notices += 1
-    office, key = possible_owners(uow.session, subscription.catalogue, uow.now), _notice_key(subscription)
+    planners, key = possible_owners(uow.session, subscription.catalogue, uow.now), _notice_key(subscription)
     facts = {"subscription": subscription.id, "name": subscription.title, "failed": failed}
     facts |= {"group": planner_of(subscription.catalogue), "as": "concerned"}
-    people = [subscription.owner_id] if subscription.owner_id in office else office
+    people = [subscription.owner_id] if subscription.owner_id in planners else planners
     SUBSCRIPTION_NOTIFIER.get().send(uow, people, key, facts)

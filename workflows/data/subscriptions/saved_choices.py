@@ -1,4 +1,4 @@
-"""Carries what the owner has answered in a preview over to the next version of the table."""
+"""Carries the owner's answers in a preview over to the next version of the table."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from workflows.imports.store import Parsed, choices_of, options_of
 _ONE_VERSION_ONLY: Final = frozenset(
     {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.STORED_FIGURES, Aspect.PERIOD}
 )
-"""Rows move between versions, and a remembered period would store this year's numbers under last year."""
+"""The choices that are not carried over.
+
+Rows move between versions, and a remembered period would store this year's numbers under last year.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +56,8 @@ def answers_of(status: TableStatus) -> Answers:
         for key, value in choices_of(stored).items()
         if split_key(key)[0] not in _ONE_VERSION_ONLY and not value.startswith(OF_YEAR)
     }
-    given, defaults = options_of(stored), {"source": "", "measure": "", "unit": answers.published_unit}
-    options = {name: given[name] for name, default in defaults.items() if given.get(name, default) != default}
+    entered, defaults = options_of(stored), {"source": "", "measure": "", "unit": answers.published_unit}
+    options = {name: entered[name] for name, default in defaults.items() if entered.get(name, default) != default}
     return replace(answers, choices=choices, options=options)
 
 

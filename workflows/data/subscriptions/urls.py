@@ -34,8 +34,8 @@ def parse_address(text: str) -> Address:
     parts = urlsplit(encode_url(text if "://" in text else f"https://{text}"))
     if parts.scheme not in {"http", "https"} or "@" in parts.netloc or ("://" not in text and "." not in parts.netloc):
         raise CatalogueFailed(Failure.INVALID_ADDRESS)
-    segments, query = [one for one in parts.path.split("/") if one], dict(parse_qsl(parts.query))
-    start = next((at for at, one in enumerate(segments) if one in _PAGES), len(segments))
+    segments, query = [segment for segment in parts.path.split("/") if segment], dict(parse_qsl(parts.query))
+    start = next((index for index, segment in enumerate(segments) if segment in _PAGES), len(segments))
     prefix, (page, *rest) = segments[:start], segments[start:] or [""]
     if prefix and _LOCALE.fullmatch(prefix[-1]):
         prefix.pop()
@@ -58,7 +58,7 @@ def encode_url(url: str) -> str:
         host = parts.netloc.lower()
         if not host.isascii():
             host = (parts.hostname or "").encode("idna").decode() + (f":{parts.port}" if parts.port else "")
-        path, query = (quote(one, safe="%/:?@!$&'()*+,;=") for one in (parts.path, parts.query))
+        path, query = (quote(component, safe="%/:?@!$&'()*+,;=") for component in (parts.path, parts.query))
         is_valid = parts.hostname and parts.port != 0 and host.isprintable() and " " not in host
     except ValueError as error:
         raise CatalogueFailed(Failure.INVALID_ADDRESS) from error

@@ -32,7 +32,7 @@ _MISTAKES: Final = frozenset(
         Code.WENT_BACK,
     }
 )
-"""Somebody corrects these row by row. The other codes describe the layout of a file."""
+"""The codes of mistakes that a user corrects row by row. The other codes describe a file's layout."""
 
 
 def by_cause(findings: Iterable[Finding]) -> list[list[Finding]]:
@@ -58,7 +58,10 @@ def grouped(items: Iterable[T], cause: Callable[[T], Hashable], max_separate: Ca
 
 
 def _cause(finding: Finding) -> Hashable:
-    """Rows share a cause whatever their year or measure. Findings without a row share it only across sheets."""
+    """Return the key by which findings with the same cause are grouped.
+
+    Findings for rows share a cause whatever their year or measure. Findings without a row share one only across sheets.
+    """
     if finding.at is None or finding.code is Code.QUESTION:
         text = finding.text if finding.column or finding.sheet is None else ""
         return finding.code, finding.kind, finding.field, finding.column, text

@@ -13,7 +13,7 @@ from workflows.imports.readers.values.amounts import named_scale
 from workflows.imports.readers.values.years import split_years
 
 Said = Mapping[str, str]
-"""The field of a column, by its key."""
+"""Maps the key of each column to the field that the user chose for it."""
 
 IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
@@ -22,16 +22,16 @@ _LONGEST_KEY: Final = 200
 
 
 def keyed(table: Table) -> dict[str, Column]:
-    """Return the columns that people see, by what they are known by in any file: the heading, however it is spaced."""
+    """Return the visible columns by key. The key is the normalised heading, so it works across files."""
     headed = {column.at: column for column in table.columns}
     seen: Counter[str] = Counter()
-    found = {}
-    for at in table.positions():
-        column = headed.get(at, Column(at, "", None))
-        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"#{at}"
+    columns = {}
+    for position in table.positions():
+        column = headed.get(position, Column(position, "", None))
+        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"#{position}"
         seen[key] += 1
-        found[key if seen[key] == 1 else f"{key}/{seen[key]}"] = column
-    return found
+        columns[key if seen[key] == 1 else f"{key}/{seen[key]}"] = column
+    return columns
 
 
 def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None) -> Table:
@@ -40,13 +40,13 @@ def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None
     A column that was detected as the same field is then ignored, if it was the only one.
     """
     columns = {column.at: column for column in table.columns}
-    for at, field in meanings.items():
+    for position, field in meanings.items():
         detected = table.of_field(field)
-        if at not in detected and not _is_repeatable(field) and len(detected) == 1:
-            columns |= {one: replace(columns[one], field=ignored) for one in detected if one not in meanings}
-        column = replace(columns.get(at, Column(at, "", None)), is_chosen=True)
-        columns[at] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
-    return replace(table, columns=[columns[at] for at in sorted(columns)])
+        if position not in detected and not _is_repeatable(field) and len(detected) == 1:
+            columns |= {other: replace(columns[other], field=ignored) for other in detected if other not in meanings}
+        column = replace(columns.get(position, Column(position, "", None)), is_chosen=True)
+        columns[position] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
+    return replace(table, columns=[columns[position] for position in sorted(columns)])
 
 
 def _is_repeatable(field: str) -> bool:
@@ -54,12 +54,12 @@ def _is_repeatable(field: str) -> bool:
 
 
 def _with_field(column: Column, field: str) -> Column:
-    """A column of figures keeps only its unit and the headings above its year."""
+    """Assign a field to a column. A column of figures keeps only its unit and the headings above its year."""
     if field == column.field or _is_repeatable(field):
         return replace(column, field=field, levels=column.levels or (column.heading,))
     if not field.startswith(OF_YEAR) and field != "total":
         return replace(column, field=field, levels=(field,))
-    called = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(OF_YEAR))))
+    label = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(OF_YEAR))))
     above = [level for level in column.levels[:-1] if not split_years(level)[0]]
-    heading = column.heading if named_scale(column.heading) else called
-    return replace(column, field=field, heading=heading, levels=(*above, called))
+    heading = column.heading if named_scale(column.heading) else label
+    return replace(column, field=field, heading=heading, levels=(*above, label))

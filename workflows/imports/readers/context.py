@@ -1,4 +1,4 @@
-"""What a sheet's name or a table's title states for all of its rows, such as their office or their date."""
+"""Reads values that a sheet name or table title states for all rows, such as their office or date."""
 
 from __future__ import annotations
 
@@ -26,12 +26,17 @@ def titles_of(table: Table) -> list[Title]:
 
 
 def ask_context(interpreter: Interpreter, table: Table, field: str, guess: str, reason: str) -> str:
-    """Return the value of a field that the sheet's name may give. It is a question until the user has chosen."""
+    """Return the value of a field that the sheet's name may give, and ask the user to confirm the guess."""
     sheet = table.sheet.name
     proposal = Choice(
-        aspect=Aspect.CONTEXT, subject=field, sheet=sheet, value=guess, origin=Origin.ASSUMED, source=CellRef(sheet),
+        aspect=Aspect.CONTEXT,
+        subject=field,
+        sheet=sheet,
+        value=guess,
+        origin=Origin.ASSUMED,
+        source=CellRef(sheet),
         options=(guess, NO_CONTEXT),
-    )  # fmt: skip
+    )
     value = interpreter.ask(proposal, reason).value
     return "" if value == NO_CONTEXT else value
 

@@ -1,4 +1,4 @@
-"""What the room of lists refuses, and why."""
+"""The errors for files that cannot be read as a list."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
 
 
 class Reason(StrEnum):
-    """Why a file cannot be read as a list; stable, for programs and for the words that people read."""
+    """Why a file cannot be read as a list. Programs and user messages rely on these codes."""
 
     EMPTY = "empty"
     OLD_FORMAT = "old_format"  # a spreadsheet or document of a kind that is no longer read, such as .doc
     ENCRYPTED = "encrypted"
-    NOT_A_LIST = "not_a_list"  # a PDF, a letter, a picture: `kind` among the facts says which
-    NOT_A_DOCUMENT = "not_a_document"  # the same where a text was asked for
+    NOT_A_LIST = "not_a_list"  # another type of file, such as a PDF or a picture; the fact `kind` says which
+    NOT_A_DOCUMENT = "not_a_document"  # like `NOT_A_LIST`, when a text document was expected
     BROKEN = "broken"
     GARBLED = "garbled"  # its Thai letters were lost when it was saved
     TOO_LARGE = "too_large"
-    NO_DATA = "no_data"  # a budget file has no line of the `unit`, only of those in `text`
+    NO_DATA = "no_data"  # a budget file has no rows for `unit`, only for the units in `text`
     AMBIGUOUS_UNIT = "ambiguous_unit"  # the name `text` fits the `unit` and another one
     SPENDING_REPORT = "spending_report"  # the Comptroller General's report was given to another reader
     INVALID_SPENDING = "invalid_spending"  # that report cannot be used; `problem` and `text` say why
-    NO_TABLE = "no_table"  # it is a spreadsheet, but nothing in it is the list that was asked for
+    NO_TABLE = "no_table"  # a spreadsheet that does not contain the expected kind of list
 
 
 class FileUnreadable(DomainError):
@@ -34,7 +34,7 @@ class FileUnreadable(DomainError):
 
     code = "list_unreadable"
     causes: Sequence[Finding] = ()
-    """What the file holds that was not read, and may be the list."""
+    """Findings about the parts of the file that were not read and may contain the list."""
     interpretation: Interpretation | None = None
     """For `no_table`: the guessed tables, which a user can correct."""
 
@@ -44,7 +44,7 @@ class FileUnreadable(DomainError):
 
 
 def old_format(kind: str) -> FileUnreadable:
-    """Return the refusal of a `spreadsheet` or `document` that has to be saved anew."""
+    """Return the error for a `spreadsheet` or `document` that must be saved in a newer format."""
     return FileUnreadable(
         f"Expected a list in a form of today, but the file is a {kind} of an older one.",
         reason=Reason.OLD_FORMAT,
@@ -53,7 +53,7 @@ def old_format(kind: str) -> FileUnreadable:
 
 
 def too_large() -> FileUnreadable:
-    """Return the refusal of what is larger than any list."""
+    """Return the error for a file that exceeds the size limits."""
     return FileUnreadable(
         f"Expected a list of at most {MOST_ROWS} rows, {MOST_COLUMNS} columns and {LARGEST // 1_000_000} MB,"
         " but it is larger.",
@@ -65,19 +65,19 @@ def too_large() -> FileUnreadable:
 
 
 def encrypted() -> FileUnreadable:
-    """Return the refusal of a file that has a password."""
+    """Return the error for a password-protected file."""
     return FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
 
 
 def not_a_list(kind: str) -> FileUnreadable:
-    """Return the refusal of a `pdf`, `document`, `picture`, `archive` or `slides`."""
+    """Return the error for a `pdf`, `document`, `picture`, `archive` or `slides` file."""
     return FileUnreadable(
         f"Expected a list, but the file is of another kind: {kind}.", reason=Reason.NOT_A_LIST, kind=kind
     )
 
 
 def no_table(kind: str, causes: Sequence[Finding], **facts: object) -> FileUnreadable:
-    """Return the refusal of a spreadsheet without any `people`, `projects`, `indicators` or `opinions`."""
+    """Return the error for a spreadsheet without any `people`, `projects`, `indicators` or `opinions`."""
     error = FileUnreadable(
         f"Expected a list of {kind} below its headings, but there is none in the file.",
         reason=Reason.NO_TABLE,

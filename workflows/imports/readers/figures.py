@@ -1,4 +1,4 @@
-"""What tables of figures have in common: years as headings, and rows read with all that is left out told."""
+"""Shared code for tables of figures. It recognises years as headings, reads rows and reports what it skips."""
 
 from __future__ import annotations
 
@@ -43,34 +43,37 @@ COMMON_WORDS: Final = (
     ),
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
-_FEWEST_CELLS: Final = 3  # of a row that is no title
+_FEWEST_CELLS: Final = 3  # A row with fewer cells counts as a title.
 _LATEST_YEAR, _EARLIEST_DATE = 9_999, 19_000_101  # A number between them is neither, which is cheap to see.
 TABLE_TITLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table)$", re.IGNORECASE)
 """The first cell of a title whose number and text follow in further cells."""
 _SHORT_YEARS: Final = 99
-_MOST_TOLD: Final = 80  # letters of what is left out
+_MOST_TOLD: Final = 80  # characters of a skipped row that a finding quotes
 _ADDED: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
-"""What forms add to a heading: its number, a hint, its English."""
+"""Text that forms add to a heading, such as its number, a hint or its English translation."""
 _BESIDE_YEAR: Final = re.compile(
     r"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|แผน|ค่า|เป้าหมาย|ฐาน|ผล|ข้อมูล|ล้าน|พัน|บาท|ลบ|เบื้องต้น|ประมาณการ|budget|baht|[pe]|\d{4})*"
 )
 
 
-def field_finder(words: Sequence[tuple[str, str]]) -> FieldOf:
-    """Return what knows headings: those that are all one of some words, the first that fits, and years."""
-    patterns = [(field, re.compile(pattern)) for field, pattern in words]
+def field_finder(field_patterns: Sequence[tuple[str, str]]) -> FieldOf:
+    """Return a function that maps a heading to its field.
 
-    def of_words(heading: str) -> str | None:
+    The first pattern that matches the whole heading decides. Headings that are years are recognised too.
+    """
+    patterns = [(field, re.compile(pattern)) for field, pattern in field_patterns]
+
+    def match_field(heading: str) -> str | None:
         return next((field for field, pattern in patterns if pattern.fullmatch(heading)), None)
 
     def field_of(heading: str) -> str | None:
-        if (field := of_words(heading)) is not None:
+        if (field := match_field(heading)) is not None:
             return field
         years, rest = split_years(re.sub(r"(?<=^\d{4})[01]\d[0-3]\d$", "", heading))  # a cell that is a date
         if len(years) == 1 and _BESIDE_YEAR.fullmatch(plain_heading(rest)):
             return f"{OF_YEAR}{years[0]}"
         bare = _ADDED.sub("", heading)
-        return of_words(bare) if bare != heading else None
+        return match_field(bare) if bare != heading else None
 
     return field_of
 
@@ -110,11 +113,11 @@ def read_figures(
     findings: list[Finding] = []
     for sheet in opened.sheets:
         tables = sheet_tables(sheet, interpreter, table_kind)
-        found = list(read(tables[0].sheet, tables, findings)) if tables else []
-        for line in found:
+        sheet_lines = list(read(tables[0].sheet, tables, findings)) if tables else []
+        for line in sheet_lines:
             interpreter.roles.setdefault(line.at, RowRole.DATA)
-        lines += found
-        if found:
+        lines += sheet_lines
+        if sheet_lines:
             findings += _figures_above(tables[0], interpreter)
         elif sheet.rows:
             findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
@@ -124,90 +127,99 @@ def read_figures(
 
 
 def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
+    """Report the rows above a table's header that look like data, and mark the others as headings."""
     for number, cells in groupby(table.titles, lambda title: title[0].row or 0):
-        at, texts = Place(table.sheet.name, number), [text for _cell, text in cells if text]
+        place, texts = Place(table.sheet.name, number), [text for _cell, text in cells if text]
         has_figure = any(read_number(text) is not None and not split_years(text)[0] for text in texts)
-        if interpreter.chosen_role(at) or interpreter.roles.get(at) is RowRole.TOTAL:
+        if interpreter.chosen_role(place) or interpreter.roles.get(place) is RowRole.TOTAL:
             continue
         has_figure = has_figure and not TABLE_TITLE.match(texts[0])
         if len(texts) >= _FEWEST_CELLS and has_figure and any(len(text) > len("(10)") for text in texts):
-            interpreter.roles[at] = RowRole.REJECTED
-            yield unused_row(at, texts)
+            interpreter.roles[place] = RowRole.REJECTED
+            yield unused_row(place, texts)
         else:
-            interpreter.roles.setdefault(at, RowRole.HEADING)
+            interpreter.roles.setdefault(place, RowRole.HEADING)
 
 
 def _tables_in(
     sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], labels: Collection[str]
 ) -> list[Table]:
     """Return the tables of a sheet whose headings are known."""
-    is_line = _lines_of(sheet, cache(lambda text: field_of(plain_heading(text))))
-    return find_tables(sheet, field_of, is_enough, is_line, labels=labels)
+    is_data_row = _lines_of(sheet, cache(lambda text: field_of(plain_heading(text))))
+    return find_tables(sheet, field_of, is_enough, is_data_row, labels=labels)
 
 
 def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
-    """Return what knows the rows with numbers that are no headings; values may look like years, too."""
-    lines: set[int] = set()
+    """Return a function that says whether a row holds data rather than year headings.
+
+    Values can look like years, so the decision also depends on the rows above.
+    """
+    data_rows: set[int] = set()
     headings: set[tuple[tuple[int, ...], bool]] = set()
-    is_titled, has_years = True, False
-    label_at: int | None = None  # the first column with a known heading
+    follows_title, has_years = True, False
+    label_column: int | None = None  # the first column with a known heading
     above: Row | None = None  # the previous row, if it has only words
     corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
     for row in sheet.rows:
         years = _years_alone(row, field_of)
-        if years is None or (label_at is not None and _is_year_label(row, years, label_at)):
-            lines.add(row.number)
+        if years is None or (label_column is not None and _is_year_label(row, years, label_column)):
+            data_rows.add(row.number)
         elif years and (years, _is_of_province(row)) not in headings:
             fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
             is_named = any(field and not field.startswith(OF_YEAR) for field in fields)
-            named = (field_of(shown(value)) or "" for value in row.values)  # also those with words: 2566 (p)
-            every = [int(field.removeprefix(OF_YEAR)) for field in named if field.startswith(OF_YEAR)]
-            steps = [abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(every)]
-            follow = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
-            is_first = not lines and (label_at is None or not any(row.values[: label_at + 1]))
-            follow = follow or (
+            # includes years such as 2566 (p)
+            cell_fields = (field_of(shown(value)) or "" for value in row.values)
+            all_years = [int(field.removeprefix(OF_YEAR)) for field in cell_fields if field.startswith(OF_YEAR)]
+            steps = [
+                abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(all_years)
+            ]
+            are_consecutive = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
+            is_first = not data_rows and (label_column is None or not any(row.values[: label_column + 1]))
+            are_consecutive = are_consecutive or (
                 is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _SHORT_YEARS
             )
             first = next(shown(value) for value in row.values if value is not None)
             begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
             is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
             corner = tuple(takewhile(lambda value: read_number(value) is None, row.values))
-            is_run = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _SHORT_YEARS)
-            if corner and corner in corners and is_run:
+            is_sequence = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _SHORT_YEARS)
+            if corner and corner in corners and is_sequence:
                 headings.add((years, _is_of_province(row)))  # The table continues with further years.
             elif min(years) <= _SHORT_YEARS < max(years) or (
-                begins_with_label and label_at is not None and not is_titled and (has_years or not is_first)
+                begins_with_label and label_column is not None and not follows_title and (has_years or not is_first)
             ):
-                lines.add(row.number)  # values that look like years
+                data_rows.add(row.number)  # values that look like years
             elif (
                 (is_all_headings and not TOTAL.match(first))
-                or (is_named and follow)
-                or ((is_named or follow) and (is_titled or not has_years))
-                or (follow and len(years) > 1 and _names_fields(above, field_of))
+                or (is_named and are_consecutive)
+                or ((is_named or are_consecutive) and (follows_title or not has_years))
+                or (are_consecutive and len(years) > 1 and _names_fields(above, field_of))
             ):
                 headings.add((years, _is_of_province(row)))
                 corners.add(corner)
             else:
-                lines.add(row.number)
-        if not has_years and row.number not in lines:
+                data_rows.add(row.number)
+        if not has_years and row.number not in data_rows:
             has_years = any((field_of(shown(value)) or "").startswith(OF_YEAR) for value in row.values)
-        if label_at is None and row.number not in lines and len(row.values) - row.values.count(None) > 1:
-            label_at = next((at for at, one in enumerate(row.values) if isinstance(one, str) and field_of(one)), None)
-        is_titled = years == () and sum(value is not None for value in row.values) == 1
+        if label_column is None and row.number not in data_rows and len(row.values) - row.values.count(None) > 1:
+            label_column = next(
+                (column for column, cell in enumerate(row.values) if isinstance(cell, str) and field_of(cell)), None
+            )
+        follows_title = years == () and sum(value is not None for value in row.values) == 1
         above = row if years == () else None
-    return lambda row: row.number in lines
+    return lambda row: row.number in data_rows
 
 
 def _names_fields(row: Row | None, field_of: FieldOf) -> bool:
-    """Tell whether a row has several known headings, none of them a year."""
+    """Return whether a row has several known headings, none of them a year."""
     fields = {field_of(value) for value in (row.values if row else ()) if isinstance(value, str)}
     return len(fields - {None}) > 1 and not any(field.startswith(OF_YEAR) for field in fields if field)
 
 
-def _is_year_label(row: Row, years: Sequence[int], label_at: int) -> bool:
+def _is_year_label(row: Row, years: Sequence[int], label_column: int) -> bool:
     """Return whether a row has a year as its label, and repeats it in the common era beyond the values."""
     is_translated = bool(years) and list(years[1:]) == [to_common_year(years[0])]
-    return is_translated and [*map(shown, row.values[label_at : label_at + 2])] == [str(years[0]), ""]
+    return is_translated and [*map(shown, row.values[label_column : label_column + 2])] == [str(years[0]), ""]
 
 
 def _is_of_province(row: Row) -> bool:
@@ -216,7 +228,7 @@ def _is_of_province(row: Row) -> bool:
 
 
 def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
-    """Return the numbers of a row if each of them may be a year."""
+    """Return the numbers of a row if each of them may be a year, and otherwise None."""
     if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
         return None
     if any(isinstance(value, float) and not value.is_integer() for value in row.values):
@@ -231,24 +243,24 @@ def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
 
 
 def unused_row(at: Place, texts: Collection[str], code: Code = Code.ROW_UNUSED) -> Finding:
-    """Return that a row is no line, with how it begins."""
+    """Return the finding for a skipped row. It quotes the row's start, unless the row has personal numbers."""
     text = " ".join(texts)
-    begun = text if len(text) <= _MOST_TOLD else f"{text[:_MOST_TOLD]}…"
-    return Finding(code=code, at=at, text="…" if find_number(text) else begun)
+    excerpt = text if len(text) <= _MOST_TOLD else f"{text[:_MOST_TOLD]}…"
+    return Finding(code=code, at=at, text="…" if find_number(text) else excerpt)
 
 
 @dataclass(frozen=True, slots=True)
 class Cells:
-    """What a row has of its own in the columns that are looked at."""
+    """The non-empty cells of one row by column, without the columns that are left out."""
 
     at: Place
     values: Mapping[int, Value]
     texts: Mapping[int, str]
-    """The same, each in one line."""
+    """The text of each value, on a single line."""
 
 
 class Rows:
-    """The rows of the tables of one sheet, without notes and signatures."""
+    """Reads the rows of one sheet's tables, skipping notes and signatures."""
 
     def __init__(self, sheet: Sheet, findings: list[Finding], interpreter: Interpreter) -> None:
         self._sheet, self._findings, self._interpreter = sheet, findings, interpreter
@@ -259,66 +271,88 @@ class Rows:
     def of(
         self,
         table: Table,
-        taken: Collection[int],
+        used_columns: Collection[int],
         figures: Collection[int],
         ends_notes: Callable[[str], bool] = lambda _text: False,
     ) -> list[Cells]:
-        """Return the rows of a table; columns with anything in them that are not `taken` are told."""
+        """Return the rows of a table, and report each non-empty column that is not in `used_columns`."""
         left_out, findings = columns_left_out(table, figures)
         self._findings += [*findings, *row_findings(table)]
         if table.span:
             width = max((len(row.values) for row in table.rows), default=0)
-            left_out = {*left_out, *(at for at in range(width) if at not in table.span)}
-        found: list[Cells] = []
-        is_signed = is_noted = False
+            left_out = {*left_out, *(column for column in range(width) if column not in table.span)}
+        data_rows: list[Cells] = []
+        is_signed = in_note = False
         for row in self._without_dittos(table.rows):
-            every = ((at, value) for at, value in enumerate(row.values) if value is not None and at not in left_out)
+            visible = (
+                (column, value)
+                for column, value in enumerate(row.values)
+                if value is not None and column not in left_out
+            )
             texts = {
-                at: text for at, value in every if (text := tidy(value) if isinstance(value, str) else shown(value))
+                column: text
+                for column, value in visible
+                if (text := tidy(value) if isinstance(value, str) else shown(value))
             }
-            told = list(texts.values())
-            has_figures = any(at in figures and read_number(row.values[at]) is not None for at in texts)
-            is_signed = not has_figures and is_signature(told, is_signed=is_signed)
-            goes_on = is_noted and len(told) == 1 and not told[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
-            is_noted = bool(told) and not has_figures and ((goes_on and not ends_notes(told[0])) or is_note(told))
-            if is_noted or is_signed or not told:
+            row_texts = list(texts.values())
+            has_figures = any(column in figures and read_number(row.values[column]) is not None for column in texts)
+            is_signed = not has_figures and is_signature(row_texts, is_signed=is_signed)
+            continues_note = (
+                in_note and len(row_texts) == 1 and not row_texts[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
+            )
+            in_note = (
+                bool(row_texts)
+                and not has_figures
+                and ((continues_note and not ends_notes(row_texts[0])) or is_note(row_texts))
+            )
+            if in_note or is_signed or not row_texts:
                 place = Place(self._sheet.name, row.number)
                 if self._interpreter.chosen_role(place):
-                    is_noted = is_signed = False
+                    in_note = is_signed = False
                 else:
                     self._interpreter.roles.setdefault(place, RowRole.NOTE)
-            if is_noted:
-                self.notes.append(" ".join(told))
-            elif told and not is_signed:
-                found.append(Cells(Place(self._sheet.name, row.number), {at: row.values[at] for at in texts}, texts))
-        used = {at for cells in found if len(cells.texts) > 1 for at in cells.texts if at not in taken}
+            if in_note:
+                self.notes.append(" ".join(row_texts))
+            elif row_texts and not is_signed:
+                data_rows.append(
+                    Cells(Place(self._sheet.name, row.number), {column: row.values[column] for column in texts}, texts)
+                )
+        unread_columns = {
+            column
+            for cells in data_rows
+            if len(cells.texts) > 1
+            for column in cells.texts
+            if column not in used_columns
+        }
         headings = {column.at: column.heading for column in table.columns}
         self._findings += [
-            Finding(code=Code.COLUMN_UNUSED, sheet=self._sheet.name, column=letters(at), text=headings.get(at, "–"))
-            for at in sorted(used)
+            Finding(
+                code=Code.COLUMN_UNUSED, sheet=self._sheet.name, column=letters(column), text=headings.get(column, "–")
+            )
+            for column in sorted(unread_columns)
         ]
-        return found
+        return data_rows
 
     def _without_dittos(self, rows: Sequence[Row]) -> Sequence[Row]:
         if self._dittos is None:
             return rows
         resolved = [self._dittos.resolve_row(row) for row in rows]
-        for number, (at, value) in ((row.number, cell) for row in resolved for cell in enumerate(row.values)):
+        for number, (column, value) in ((row.number, cell) for row in resolved for cell in enumerate(row.values)):
             below = number + 1
-            while value is not None and not is_ditto(value) and is_ditto(self._filled.get((below, at))):
-                self._filled[below, at] = value  # The mark is in a merged cell.
+            while value is not None and not is_ditto(value) and is_ditto(self._filled.get((below, column))):
+                self._filled[below, column] = value  # The mark is in a merged cell.
                 below += 1
         return resolved
 
-    def is_merged(self, cells: Cells, at: int) -> bool:
-        """Tell whether a cell is the lower part of one above it."""
-        return (cells.at.row, at) in self._filled
+    def is_merged(self, cells: Cells, column: int) -> bool:
+        """Return whether a cell is merged with the cell above it."""
+        return (cells.at.row, column) in self._filled
 
     def text(self, cells: Cells, at: int, field: str, *, in_lines: bool = False) -> str | None:
-        """Return what a cell says: itself or as part of a merged one, without numbers of persons."""
+        """Return the text of a cell, or of the merged cell that covers it, without phone or ID numbers."""
         value = cells.values.get(at, self._filled.get((cells.at.row, at)))
         text = _in_lines(shown(value)) if in_lines else cells.texts.get(at) or tidy(shown(value))
-        if self._dittos and is_ditto(text):  # Nothing is above it.
+        if self._dittos and is_ditto(text):  # The mark has no value above it to repeat.
             return None
         if text in ERRORS:
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
@@ -334,6 +368,8 @@ def _in_lines(text: str) -> str:
 
 
 def _without(text: str, number: str) -> str:
-    """Return a text without a number of a person; it keeps its lines, unless the number runs over two."""
-    kept = "\n".join(without_number(one, number) if number in canonical(one) else one for one in text.split("\n"))
-    return kept.strip() if kept != text else without_number(text, number)
+    """Remove a phone or ID number from a text. Line breaks are kept unless the number spans two lines."""
+    cleaned = "\n".join(
+        without_number(line, number) if number in canonical(line) else line for line in text.split("\n")
+    )
+    return cleaned.strip() if cleaned != text else without_number(text, number)

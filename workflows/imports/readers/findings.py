@@ -1,4 +1,4 @@
-"""What is odd about a list: told with its place, so that a person finds it in the file."""
+"""The problems that readers find in a file, each with its location so that a user can look it up."""
 
 from __future__ import annotations
 
@@ -7,66 +7,69 @@ from enum import StrEnum
 
 
 class Code(StrEnum):
-    """What was found."""
+    """The kind of a finding. Names in backticks refer to the fields of `Finding`."""
 
-    AREA_GUESSED = "area_guessed"  # a place, `text`, is spelt a little otherwise than the area it was taken for
+    AREA_GUESSED = "area_guessed"  # the place `text` was matched to an area with a similar spelling
     ASSUMED = "assumed"  # the file does not state the aspect `kind`, so the value `text` was used
-    BESIDE_YEAR = "beside_year"  # words, `text`, beside a year were left out; of the `kind` `measure`: named one
+    BESIDE_YEAR = "beside_year"  # `text` beside a year was dropped, or read as a measure if `kind` is `measure`
     CHOICE_UNUSED = "choice_unused"  # the user's choice, `text`, had no effect
     CODE_RESTORED = "code_restored"  # Excel dropped the last zero of the code `text`
     CODES_NUMBERED = "codes_numbered"  # goals without a unique code were numbered, the first as `text`
-    COLUMN_UNUSED = "column_unused"  # nothing is taken from a column; `text` is its heading
-    DUPLICATE = "duplicate"  # the same person or thing twice: `at` the first time, `other` again
+    COLUMN_UNUSED = "column_unused"  # a column was not read; `text` is its heading
+    DUPLICATE = "duplicate"  # the record in the row `at` occurs again in the row `other`
     HEADING_GUESSED = "heading_guessed"  # a lone `text` was taken for the heading of the rows below it
-    HIDDEN = "hidden"  # a hidden column, which is not taken over
-    HIDDEN_ROWS = "hidden_rows"  # rows that a filter hides: they were read; `text` names them
-    HIDDEN_SHEET = "hidden_sheet"  # it has something in it, and was left out
+    HIDDEN = "hidden"  # a hidden column was not imported
+    HIDDEN_ROWS = "hidden_rows"  # the rows `text` are hidden by a filter, but were read
+    HIDDEN_SHEET = "hidden_sheet"  # a hidden sheet has content and was skipped
     HIDDEN_TEXT = "hidden_text"  # invisible text was skipped, from `at` on; `text` names its cells
-    INCOMPLETE_YEAR = "incomplete_year"  # years, `text`, that lack months and so give no sum or mean
-    JOINED = "joined"  # a row was taken as a part of the line at `other`
-    JUMP = "jump"  # a value, `text`, is many times more or less than those beside it
+    INCOMPLETE_YEAR = "incomplete_year"  # the years `text` lack some months, so they have no sum or mean
+    JOINED = "joined"  # a row was read as part of the record at `other`
+    JUMP = "jump"  # the value `text` is many times larger or smaller than its neighbours
     LATE = "late"  # the expected end has passed, and the work is not done
-    MISSING = "missing"  # a line without what it cannot be without
+    MISSING = "missing"  # a row lacks a required field
     NO_MONEY = "no_money"  # a project without money in any year
-    OTHER_AREAS = "other_areas"  # the number, `text`, of areas outside a plan whose values were left out
+    OTHER_AREAS = "other_areas"  # values of areas outside the plan were skipped; `text` is the number of areas
     NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
     OTHER_CATALOGUE = "other_catalogue"  # a table covers the province `text` and not the one that imports it
-    OTHER_PROVINCE = "other_province"  # most places lie in the province `text`; of the `kind` `title`: that names it
+    # most places, or the title if `kind` is `title`, are in the province `text`
+    OTHER_PROVINCE = "other_province"
     OTHER_REGION = "other_region"  # the region `text` has other provinces than the planning region of that name
     OTHER_UNITS = "other_units"  # the lines of the budget units `text` were left out
     OTHER_YEARS = "other_years"  # the rows `text` belong to other fiscal years and were left out
     OVERSPENT = "overspent"  # more is paid than allotted
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
     PART_OF_AREA = "part_of_area"  # districts leave out the local governments beside them, and get the label `text`
-    PERIOD_REVERSED = "period_reversed"  # it ends before it begins
-    PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
-    QUESTION = "question"  # it blocks the import; `field` is the key that answers it, `kind` its reason
+    PERIOD_REVERSED = "period_reversed"  # a period ends before it begins
+    PERSONAL_DATA = "personal_data"  # phone or ID numbers were not imported; `kind` says which
+    QUESTION = "question"  # an open question blocks the import; `field` is its key and `kind` its reason
     RATINGS_ONLY = "ratings_only"  # the rows `text` answer only closed questions, so they are not opinions
     REPEATED_LABEL = "repeated_label"  # the labels of `other` recur with another number, in the series `text`
-    REPEATED_SHEET = "repeated_sheet"  # all its lines stand on other sheets, too: it was left out
+    REPEATED_SHEET = "repeated_sheet"  # a sheet was skipped because all its rows are also on other sheets
     ROWS_EXCLUDED = "rows_excluded"  # the user's choices exclude the rows `text`
-    ROW_UNUSED = "row_unused"  # nothing is taken from a row, which says `text`
+    ROW_UNUSED = "row_unused"  # a row was not read; `text` is its content
     SEVERAL_ANSWERS = "several_answers"  # a row gives the answers `text` for a `field` that takes one; none was used
-    SHARED_EMAIL = "shared_email"  # two people with one address
-    SHEET_SKIPPED = "sheet_skipped"  # by the user's choice
-    SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
-    SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
-    STRUCK_OUT = "struck_out"  # in the cells `text`; `kind` is what was done: skip_row, skip, part or read
+    SHARED_EMAIL = "shared_email"  # two people have the same email address
+    SHEET_SKIPPED = "sheet_skipped"  # the user chose to skip a sheet
+    SHEET_UNUSED = "sheet_unused"  # a sheet has no list of the expected kind
+    SMALL_AMOUNTS = "small_amounts"  # the amounts have no unit, and are too small for projects if they are baht
+    # the cells `text` are struck out; `kind` is the action: skip_row, skip, part or read
+    STRUCK_OUT = "struck_out"
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
-    SUSPECT_ZERO = "suspect_zero"  # the number, `text`, of zeros that probably mean no data
+    SUSPECT_ZERO = "suspect_zero"  # some zeros probably mean no data; `text` is their count
     TINY_AMOUNT = "tiny_amount"  # one project costs under 100 baht, unlike the others
-    TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows; `kind` `unreadable`: some are no number
+    # a total is not the sum of its rows; `kind` is `unreadable` if some rows are
+    TOTAL_MISMATCH = "total_mismatch"
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
-    UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
-    UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there
-    VACANT = "vacant"  # a position that nobody has: `text`
+    UNKNOWN_AREA = "unknown_area"  # the place `text` matches no area here, or matches several
+    UNREADABLE = "unreadable"  # a cell is not valid for its column; `text` is its content
+    VACANT = "vacant"  # the position `text` has no holder
     WENT_BACK = "went_back"  # a cumulative `field` is lower than in the period before
     YEARLY_TOTAL_USED = "yearly_total_used"  # a plan gets the stated yearly values instead of their months
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Place:
-    """A row as Excel shows it; of a file without sheets the number of the record, from 1."""
+    """A sheet and a row number as Excel shows it. In a file without sheets, records count from 1."""
 
     sheet: str | None
     row: int
@@ -74,17 +77,18 @@ class Place:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Finding:
-    """One thing that is odd: about a line (`at`), two lines (`other`) or a column of a sheet."""
+    """A problem with one row (`at`), two rows (`at` and `other`) or a column of a sheet."""
 
     code: Code
     at: Place | None = None
     other: Place | None = None
     field: str | None = None
     sheet: str | None = None
-    column: str | None = None  # its letters
+    column: str | None = None  # the column's letters, such as AB
     kind: str | None = None
     text: str = ""
-    difference: int | None = None  # written less computed, in satang
+    difference: int | None = None  # the stated total minus the computed one, in satang
     computed: int | None = None
-    stated: str = ""  # of a total that is no money: as it is written, and the sum of its rows
+    stated: str = ""  # the total as written, if it is not an amount of money
+    # The sum of the rows that `stated` should equal.
     summed: str = ""

@@ -19,7 +19,7 @@ COMMA: Final = "comma"
 
 
 class _Form(Enum):
-    """What the way a number is written says about the decimal mark."""
+    """The evidence that a number's notation gives about the decimal mark."""
 
     PROVES_COMMA = auto()  # 0,525 and 1.250,50
     SUGGESTS_COMMA = auto()  # 4,25, which can also be a typing error
@@ -61,7 +61,7 @@ class _Column:
     written: list[tuple[int, _Form, re.Match[str]]] = field(default_factory=list)
     forms: Counter[_Form] = field(default_factory=Counter)
     has_figures: bool = False
-    """It holds more than references, such as item 1.2 or villages 3,4."""
+    """Whether the column holds more than references, such as item 1.2 or villages 3,4."""
 
     @property
     def heading(self) -> str:
@@ -75,8 +75,8 @@ class _Column:
                 self.headings.append(text)
         elif not isinstance(value, str):
             self.forms[_Form.SUGGESTS_POINT] += 1
-        elif found := _FORMS.fullmatch(number["digits"]):
-            form = _Form[str(found.lastgroup)]
+        elif match := _FORMS.fullmatch(number["digits"]):
+            form = _Form[str(match.lastgroup)]
             self.forms[form] += 1
             self.written.append((row, form, number))
             self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
@@ -89,10 +89,10 @@ def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -
         return {}
     columns = _figure_columns(sheet)
     return {
-        (row, at): _swapped(number)
-        for at, mark in _marks(sheet, columns, interpreter).items()
+        (row, position): _swapped(number)
+        for position, mark in _marks(sheet, columns, interpreter).items()
         if mark == COMMA
-        for row, form, number in columns[at].written
+        for row, form, number in columns[position].written
         if form is not _Form.POINT
     }
 
@@ -100,26 +100,26 @@ def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -
 def _figure_columns(sheet: Sheet) -> dict[int, _Column]:
     columns: dict[int, _Column] = defaultdict(_Column)
     for row in sheet.rows:
-        for at, value in enumerate(row.values):
-            if value is not None and at not in sheet.hidden_columns:
-                columns[at].add(row.number, value)
+        for position, value in enumerate(row.values):
+            if value is not None and position not in sheet.hidden_columns:
+                columns[position].add(row.number, value)
     return {
-        at: column
-        for at, column in sorted(columns.items())
+        position: column
+        for position, column in sorted(columns.items())
         if column.written and (column.has_figures or _FIGURE_HEADING.search(column.heading))
     }
 
 
 def _marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interpreter) -> dict[int, str]:
-    """Decide once for the sheet, or for each column if the columns contradict each other."""
-    own = {at: _own_mark(column.forms) for at, column in columns.items()}
-    is_mixed = {POINT, COMMA} <= set(own.values())
+    """Return each column's decimal mark. One mark applies to the whole sheet unless columns conflict."""
+    column_marks = {position: _own_mark(column.forms) for position, column in columns.items()}
+    is_mixed = {POINT, COMMA} <= set(column_marks.values())
     if is_mixed or any(key.startswith(f"{Aspect.DECIMAL_MARK}:") for key in interpreter.given):
         marks = {}
-        for at, column in columns.items():
+        for position, column in columns.items():
             mark, is_sure = _verdict(column.forms if is_mixed else _total(columns.values()))
-            is_sure = is_sure and not (is_mixed and own[at] is None and _unclear(column.forms))
-            marks[at] = _decide(sheet, {at: column}, letters(at), (mark, is_sure), interpreter)
+            is_sure = is_sure and not (is_mixed and column_marks[position] is None and _unclear(column.forms))
+            marks[position] = _decide(sheet, {position: column}, letters(position), (mark, is_sure), interpreter)
         return marks
     if not columns:
         return {}
@@ -127,7 +127,11 @@ def _marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interprete
     verdict = _verdict(forms)
     # Programs separate by semicolons where the comma is the decimal mark.
     has_no_evidence = forms[_Form.UNCLEAR_COMMA] and not (_commas(forms) or forms[_Form.POINT])
-    if has_no_evidence and sheet.delimiter == ";" and any(_SMALL_FIGURES.search(c.heading) for c in columns.values()):
+    if (
+        has_no_evidence
+        and sheet.delimiter == ";"
+        and any(_SMALL_FIGURES.search(column.heading) for column in columns.values())
+    ):
         verdict = COMMA, False
     return dict.fromkeys(columns, _decide(sheet, columns, "", verdict, interpreter))
 
@@ -168,12 +172,13 @@ def _verdict(forms: Counter[_Form]) -> tuple[str, bool]:
 def _decide(
     sheet: Sheet, columns: Mapping[int, _Column], subject: str, verdict: tuple[str, bool], interpreter: Interpreter
 ) -> str:
+    """Propose a decimal mark with an example cell, ask if it is uncertain, and return the mark to use."""
     mark, is_sure = verdict
     evidence = (_Form.POINT,) if mark == POINT else (_Form.PROVES_COMMA, _Form.SUGGESTS_COMMA)
-    wanted = evidence if is_sure else (_Form.UNCLEAR_COMMA, _Form.UNCLEAR_POINT, _Form.SUGGESTS_POINT)
-    _, row, at, text = min(
-        (form not in wanted, row, at, number.string)
-        for at, column in columns.items()
+    example_forms = evidence if is_sure else (_Form.UNCLEAR_COMMA, _Form.UNCLEAR_POINT, _Form.SUGGESTS_POINT)
+    _, row, position, text = min(
+        (form not in example_forms, row, position, number.string)
+        for position, column in columns.items()
         for row, form, number in column.written
     )
     proposal = Choice(
@@ -182,7 +187,7 @@ def _decide(
         sheet=sheet.name,
         subject=subject,
         origin=Origin.FILE if is_sure else Origin.ASSUMED,
-        source=CellRef(sheet.name, row, at),
+        source=CellRef(sheet.name, row, position),
         options=(POINT, COMMA),
     )
     choice = interpreter.decide(proposal) if is_sure else interpreter.ask(proposal, "decimal_mark", text=text.strip())

@@ -1,4 +1,4 @@
-"""Ditto marks: a cell that holds nothing else repeats the value above it."""
+"""Resolves ditto marks. A cell that holds only such a mark repeats the value above it."""
 
 from __future__ import annotations
 
@@ -17,12 +17,15 @@ _WORDS: Final = re.compile(
 
 
 def is_ditto(value: Value, *, words: bool = True) -> bool:
-    """Tell whether a cell is a ditto mark. Pass `words=False` for free text, where "as above" is a statement."""
+    """Return whether a cell is a ditto mark.
+
+    Pass `words=False` for free text, in which "as above" is part of the content.
+    """
     return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _WORDS.fullmatch(value)))
 
 
 def has_dittos(sheet: Sheet) -> bool:
-    """Tell whether a sheet has any ditto mark."""
+    """Return whether a sheet has any ditto mark."""
     return any(map(is_ditto, {value for row in sheet.rows for value in row.values if isinstance(value, str)}))
 
 
@@ -37,7 +40,7 @@ class Dittos:
         texts = [text for value in row.values if (text := shown(value).strip())]
         if not any(map(is_ditto, texts)) and (len(texts) <= 1 or TOTAL.match(texts[0])):
             return row
-        return Row(row.number, [self.resolve(at, value) for at, value in enumerate(row.values)])
+        return Row(row.number, [self.resolve(column, value) for column, value in enumerate(row.values)])
 
     def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
         """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""

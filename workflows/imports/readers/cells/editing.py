@@ -16,9 +16,13 @@ Cell = tuple[int, int]
 
 
 def values_at(sheet: Sheet, cells: Collection[Cell]) -> dict[Cell, Value]:
-    """Return the values of those cells that have one."""
+    """Return the values of the given cells, omitting empty cells."""
     rows = {row.number: row.values for row in sheet.rows} if cells else {}
-    return {(row, at): rows[row][at] for row, at in cells if at < len(rows.get(row, ())) and rows[row][at] is not None}
+    return {
+        (row, column): rows[row][column]
+        for row, column in cells
+        if column < len(rows.get(row, ())) and rows[row][column] is not None
+    }
 
 
 def with_values(sheet: Sheet, changes: Mapping[Cell, Value]) -> Sheet:
@@ -26,8 +30,8 @@ def with_values(sheet: Sheet, changes: Mapping[Cell, Value]) -> Sheet:
     if not changes:
         return sheet
     by_row: dict[int, dict[int, Value]] = defaultdict(dict)
-    for (number, at), value in changes.items():
-        by_row[number][at] = value
+    for (number, column), value in changes.items():
+        by_row[number][column] = value
     rows = []
     for row in sheet.rows:
         if row.number not in by_row:
@@ -35,7 +39,7 @@ def with_values(sheet: Sheet, changes: Mapping[Cell, Value]) -> Sheet:
             continue
         values = dict(enumerate(row.values)) | by_row[row.number]
         if any(shown(value).strip() for value in values.values()):
-            rows.append(Row(row.number, [values.get(at) for at in range(max(values) + 1)]))
+            rows.append(Row(row.number, [values.get(column) for column in range(max(values) + 1)]))
     return replace(sheet, rows=rows)
 
 
@@ -48,9 +52,9 @@ def without_rows(sheet: Sheet, removed: Collection[int]) -> Sheet:
     moved: dict[Cell, Value] = {}
     for above, row in pairwise(sheet.rows):
         if above.number in removed:
-            for at, (source, value) in enumerate(zip(above.values, row.values, strict=False)):
+            for column, (source, value) in enumerate(zip(above.values, row.values, strict=False)):
                 if source is not None and is_ditto(value, words=False):
-                    moved[row.number, at] = moved.get((above.number, at), source)
+                    moved[row.number, column] = moved.get((above.number, column), source)
     merged = []
     first_cells = values_at(sheet, [(area.first_row, area.first_column) for area in sheet.merged])
     for area in sheet.merged:

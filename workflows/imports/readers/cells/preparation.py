@@ -71,6 +71,7 @@ def prepare_exported(sheet: Sheet, findings: list[Finding]) -> Sheet:
 
 
 def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    """Apply the scales of number formats, and the choices about invisible and struck-out text."""
     sheet = _without_invisible(with_values(sheet, _scaled(sheet)), interpreter, findings)
     return without_struck(sheet, interpreter, findings)
 
@@ -88,16 +89,16 @@ def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Fi
     if cells and interpreter.decide(skip_proposal(Aspect.HIDDEN_TEXT, sheet, cells[0])).value == READ:
         cells = []
     if skipped := sorted({*cells, *marked(sheet, MarkKind.INVISIBLE_PART)}):
-        names = listed([f"{letters(at)}{row}" for row, at in skipped])
+        names = listed([f"{letters(column)}{row}" for row, column in skipped])
         findings.append(Finding(code=Code.HIDDEN_TEXT, at=Place(sheet.name, skipped[0][0]), text=names))
     return with_values(sheet, dict.fromkeys([*copies, *cells]))
 
 
 def _without_typed_marks(sheet: Sheet, *, keeps_status: bool) -> dict[Cell, Value]:
     return {
-        (row.number, at): bare
+        (row.number, column): bare
         for row in sheet.rows
-        for at, value in enumerate(row.values)
+        for column, value in enumerate(row.values)
         if isinstance(value, str)
         and (bare := without_footnotes(without_text_prefix(value), keeps_status=keeps_status)) != value
     }
@@ -126,7 +127,7 @@ def without_footnotes(text: str, *, keeps_status: bool = False) -> str:
 def marked(sheet: Sheet, kind: MarkKind) -> list[Cell]:
     """Return the non-empty cells with a kind of mark, except in hidden columns."""
     cells = [
-        (one.row, one.column) for one in sheet.marks if one.kind == kind and one.column not in sheet.hidden_columns
+        (mark.row, mark.column) for mark in sheet.marks if mark.kind == kind and mark.column not in sheet.hidden_columns
     ]
     return sorted(values_at(sheet, cells))
 
@@ -142,7 +143,7 @@ def without_struck(sheet: Sheet, interpreter: Interpreter, findings: list[Findin
     """Apply the choice about struck-out text, and add one finding for each row that has any."""
 
     def report(row: int, columns: Collection[int], kind: str) -> None:
-        cells = ", ".join(f"{letters(at)}{row}" for at in columns)
+        cells = ", ".join(f"{letters(column)}{row}" for column in columns)
         findings.append(Finding(code=Code.STRUCK_OUT, at=Place(sheet.name, row), kind=kind, text=cells))
 
     for number, columns in _by_row(marked(sheet, MarkKind.STRUCK_PART)).items():
@@ -161,37 +162,39 @@ def without_struck(sheet: Sheet, interpreter: Interpreter, findings: list[Findin
 
 
 def _by_row(cells: Collection[Cell]) -> dict[int, list[int]]:
-    found = defaultdict(list)
-    for row, at in cells:
-        found[row].append(at)
-    return found
+    columns_by_row = defaultdict(list)
+    for row, column in cells:
+        columns_by_row[row].append(column)
+    return columns_by_row
 
 
 def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpreter, choice: Choice) -> dict[int, str]:
     """Return for each row whether to skip all of it, to skip its struck-out cells, or to read it."""
     intact = Counter(
-        at
+        column
         for row in sheet.rows
-        for at, value in enumerate(row.values)
-        if value and at not in struck.get(row.number, ())
+        for column, value in enumerate(row.values)
+        if value and column not in struck.get(row.number, ())
     )
     actions = {}
     for row in (row for row in sheet.rows if row.number in struck):
-        columns = {at for at in struck[row.number] if intact[at]}  # A column that is struck out cancels no row.
-        filled = {at for at, value in enumerate(row.values) if shown(value).strip(" -") and intact[at]}
+        columns = {
+            column for column in struck[row.number] if intact[column]
+        }  # A column that is struck out cancels no row.
+        filled = {column for column, value in enumerate(row.values) if shown(value).strip(" -") and intact[column]}
         filled.difference_update(sheet.hidden_columns)
         names = _names(row, filled)
-        struck_names = [at for at in names if at in columns]
+        struck_names = [column for column in names if column in columns]
         if chosen(interpreter.given, Aspect.ROW, str(row.number), sheet.name) not in (None, RowRole.REJECTED):
             actions[row.number] = READ if struck_names or filled <= columns else choice.value
         elif filled <= columns or (struck_names and 2 * len(columns & filled) > len(filled)):
             actions[row.number] = READ if choice.value == READ else SKIP_ROW
         elif struck_names:
-            at = struck_names[0]
+            column = struck_names[0]
             proposal = replace(
-                skip_proposal(Aspect.STRUCK_OUT, sheet, (row.number, at)),
-                subject=letters(at),
-                value=SKIP_ROW if at == names[0] else SKIP,
+                skip_proposal(Aspect.STRUCK_OUT, sheet, (row.number, column)),
+                subject=letters(column),
+                value=SKIP_ROW if column == names[0] else SKIP,
                 options=(SKIP_ROW, SKIP, READ),
             )
             actions[row.number] = interpreter.ask(proposal, "struck_name").value
@@ -201,9 +204,11 @@ def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpr
 
 
 def _names(row: Row, filled: Collection[int]) -> list[int]:
-    """Return the columns that may say what a row is about: that of its first text, then that of its longest."""
-    lengths = {at: len(text) for at in sorted(filled) if any(map(str.isalpha, text := shown(row.values[at])))}
+    """Return the columns that may hold a row's name: the first substantial text and the longest text."""
+    lengths = {
+        column: len(text) for column in sorted(filled) if any(map(str.isalpha, text := shown(row.values[column])))
+    }
     if not lengths:
         return []
     longest = max(lengths, key=lengths.__getitem__)
-    return [next((at for at, length in lengths.items() if length >= _MIN_NAME), longest), longest]
+    return [next((column for column, length in lengths.items() if length >= _MIN_NAME), longest), longest]

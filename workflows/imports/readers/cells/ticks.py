@@ -1,4 +1,4 @@
-"""Tick columns: each heading is one possible answer, and a mark below it selects that answer."""
+"""Reads tick columns, in which each heading is a possible answer and a mark below it selects it."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def boxes_in(text: str) -> dict[str, str]:
 
 
 def are_marks(texts: Iterable[str]) -> bool:
-    """Tell whether at least half of a column's non-empty cells are ticks, crosses or empty boxes."""
+    """Return whether at least half of a column's non-empty cells are ticks, crosses or empty boxes."""
     marks = [text.strip(_PADDING) for text in texts if text and not is_ditto(text)]
     return 2 * sum(bool(_TICK.fullmatch(mark) or _EMPTY.fullmatch(mark)) for mark in marks) >= len(marks)
 

@@ -9,18 +9,18 @@ from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Row, Value
 
 
 class Collector:
-    """Takes the rows of a file one after another, as long as they are no more than lists have."""
+    """Collects the rows of a file one at a time, and enforces the limits on rows and columns."""
 
     def __init__(self) -> None:
         self._count = 0
 
     def row(self, number: int, values: Sequence[Value], into: list[Row]) -> None:
-        """Keep a row, unless it is empty; digits and signs of full width become the ordinary ones.
+        """Append a row unless it is empty. Full-width digits and symbols become ordinary characters.
 
         Raises:
             FileUnreadable: The file has too many rows or columns.
         """
-        width = next((at + 1 for at in range(len(values) - 1, -1, -1) if not _is_blank(values[at])), 0)
+        width = next((column + 1 for column in range(len(values) - 1, -1, -1) if not _is_blank(values[column])), 0)
         if not width:
             return
         self._count += 1

@@ -1,4 +1,4 @@
-"""Tables as text: CSV with commas, semicolons, tabs or bars, and what is pasted from Excel."""
+"""Reads CSV with commas, semicolons, tabs or bars, and text that was pasted from Excel."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ def read_text(text: str) -> tuple[Sheet, str]:
     """Return the table of a text and its delimiter; rows are counted by record, the first being 1.
 
     Raises:
-        FileUnreadable: It is no table, or too large.
+        FileUnreadable: The text is not a table, or is too large.
     """
-    said = _SAID.match(text)  # by a line for Excel alone, which Excel does not show
-    text = text[said.end() :] if said else text
-    delimiter = said[1] if said else find_delimiter(text)
+    declared = _SAID.match(text)  # A first line such as `sep=;` names the delimiter, and Excel hides it.
+    text = text[declared.end() :] if declared else text
+    delimiter = declared[1] if declared else find_delimiter(text)
     if _exceeds_a_sheet(text, delimiter):
         raise too_large()
     rows: list[Row] = []
@@ -46,5 +46,5 @@ def _exceeds_a_sheet(text: str, delimiter: str) -> bool:
     """Detect far too many lines or cells in a line before the text is split, which takes much more memory."""
     if max(text.count("\n"), text.count("\r")) > _EXCEL_ROWS + MOST_ROWS:
         return True
-    blocks = (text[at : at + _BLOCK] for at in range(0, len(text) - _BLOCK, _BLOCK))
-    return any("\n" not in one and "\r" not in one and one.count(delimiter) > _EXCEL_COLUMNS for one in blocks)
+    blocks = (text[start : start + _BLOCK] for start in range(0, len(text) - _BLOCK, _BLOCK))
+    return any("\n" not in block and "\r" not in block and block.count(delimiter) > _EXCEL_COLUMNS for block in blocks)

@@ -112,8 +112,8 @@ def number_format(number: int, code: str | None) -> NumberFormat:
 
 def parse_condition(text: str) -> Condition | None:
     """Return the comparison in `[>=1000]`."""
-    found = _CONDITION.search(text)
-    return (found[1], float(found[2])) if found else None
+    match = _CONDITION.search(text)
+    return (match[1], float(match[2])) if match else None
 
 
 def printed_unit(text: str, divisor: int) -> int:
@@ -123,6 +123,7 @@ def printed_unit(text: str, divisor: int) -> int:
 
 
 def _section(parts: Sequence[str], by_sign: Condition | None) -> Section:
+    """Parse one section of a format code. `by_sign` is its condition unless it states another."""
     parts = ["#" if part.lower() == "general" else part for part in parts]
     brackets = "".join(part for part in parts if part[0] == "[")
     symbols = _ZEROS_OF_TIME.sub("", "".join(part for part in parts if len(part) == 1))

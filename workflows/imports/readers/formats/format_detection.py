@@ -24,18 +24,19 @@ from workflows.imports.readers.sheets import LARGEST, Opened
 _MARKS: Final = ((codecs.BOM_UTF8, "utf-8-sig"), (codecs.BOM_UTF16_LE, "utf-16"), (codecs.BOM_UTF16_BE, "utf-16"))
 _BINARY: Final = re.compile(r"[\x00-\x08\x0e-\x1f]")
 _STRAY: Final = 0.01
-"""Of a text may be signs that no text has: some databases fill their columns with them."""
-_LOOKED_AT: Final = 4_096  # bytes in which UTF-16 without a mark is known by its high halves
+"""The share of control characters that a text may have. Some databases pad their columns with them."""
+_LOOKED_AT: Final = 4_096  # used to recognise UTF-16 without a byte order mark by its high bytes
 _MOSTLY: Final = 0.6
 _WINDOWS: Final = bytes(range(256)).decode("cp874", "surrogateescape")
 _TO_BYTES: Final = {
     **{ord(char): number for number, char in enumerate(_WINDOWS)},
-    **{number: number for number in range(0x80, 0xA0)},  # what Windows makes of bytes that no letter has
+    # Windows decodes unassigned bytes as these code points.
+    **{number: number for number in range(0x80, 0xA0)},
 }
 _UTF8_AS_THAI: Final = re.compile("เ[ธน][\u20ac\x80-\x9f\u2018-\u2026\xa0ก-ฟ]")
-"""What a Thai letter in UTF-8 looks like when it is read as Thai Windows."""
+"""Matches a Thai letter whose UTF-8 bytes were decoded as Windows-874."""
 _A_FEW: Final = 10
-_GARBLED: Final = 0.3  # of a text; in sound Thai, such as เธอ, it is a hundredth
+_GARBLED: Final = 0.3  # In correct Thai, only about 1% of the text matches, such as เธอ.
 
 _ARCHIVE: Final = b"PK\x03\x04"
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
@@ -43,8 +44,8 @@ _OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
 _OTHERS: Final = (
     (b"%PDF", "pdf"),
     (b"{\\rtf", "document"),
-    *((sign, "picture") for sign in (b"\x89PNG", b"\xff\xd8\xff", b"GIF87a", b"GIF89a")),
-    *((sign, "archive") for sign in (b"Rar!\x1a", b"7z\xbc\xaf", b"\x1f\x8b")),
+    *((signature, "picture") for signature in (b"\x89PNG", b"\xff\xd8\xff", b"GIF87a", b"GIF89a")),
+    *((signature, "archive") for signature in (b"Rar!\x1a", b"7z\xbc\xaf", b"\x1f\x8b")),
 )
 _BITMAP: Final = re.compile(rb"BM.{12}[\x0c\x10\x28\x34\x38\x40\x6c\x7c]\0\0\0", re.DOTALL)
 """A text can also begin with BM, as BMI does, so the size of the picture's header must follow."""
@@ -71,10 +72,10 @@ def load_file(source: Path | IO[bytes]) -> bytes:
 
 
 def open_file(content: bytes) -> Opened:
-    """Return what a file holds.
+    """Return the sheets of a file.
 
     Raises:
-        FileUnreadable: It is none that can be read; `reason` says why, `kind` among the facts what it is.
+        FileUnreadable: The file cannot be read. `reason` says why, and the fact `kind` gives its type.
     """
     text = text_of(content)
     if text is None:
@@ -83,10 +84,10 @@ def open_file(content: bytes) -> Opened:
 
 
 def text_of(content: bytes) -> str | None:
-    """Return the text of a file, None of a workbook.
+    """Return the text of a file, or None for a workbook.
 
     Raises:
-        FileUnreadable: It is neither.
+        FileUnreadable: The file is neither text nor a workbook.
     """
     if not content.strip():
         raise FileUnreadable("Expected a list, but the file is empty.", reason=Reason.EMPTY)
@@ -99,7 +100,7 @@ def text_of(content: bytes) -> str | None:
 
 
 def is_xls(content: bytes) -> bool:
-    """Tell whether a file that `text_of` accepts is a binary Excel workbook."""
+    """Return whether a file that `text_of` accepts is a binary Excel workbook."""
     return content.startswith((_OLD_OFFICE, *_OLDEST_SHEETS))
 
 
@@ -111,7 +112,7 @@ def _of_package(package: Package) -> Opened:
 
 
 def _refuse_others(content: bytes) -> None:
-    """Refuse what is known to be something else by how it begins."""
+    """Raise `FileUnreadable` if the first bytes of a file identify an unsupported format."""
     if content.startswith(_OLD_OFFICE):
         if "EncryptedPackage".encode("utf-16-le") in content:
             raise encrypted()
@@ -122,7 +123,8 @@ def _refuse_others(content: bytes) -> None:
     if start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
         raise old_format("spreadsheet")
     kind = next(
-        (kind for sign, kind in _OTHERS if start.startswith(sign)), "picture" if _BITMAP.match(content) else None
+        (kind for signature, kind in _OTHERS if start.startswith(signature)),
+        "picture" if _BITMAP.match(content) else None,
     )
     if kind is not None:
         raise not_a_list(kind)
@@ -132,7 +134,7 @@ def decode(content: bytes) -> str:
     """Return the text of a file.
 
     Raises:
-        FileUnreadable: It is no text, or its letters are garbled.
+        FileUnreadable: The file is not text, or its letters are garbled.
     """
     for encoding in _candidates(content):
         try:
@@ -153,20 +155,21 @@ def _candidates(content: bytes) -> tuple[str, ...]:
         if content.startswith(mark):
             return (encoding,)
     start = content[:_LOOKED_AT]
-    for halves, encoding in ((start[1::2], "utf-16-le"), (start[::2], "utf-16-be")):
-        if halves and (halves.count(0) + halves.count(0x0E)) > _MOSTLY * len(halves):
+    # In UTF-16, the high byte is 0 for Latin characters and 0x0E for Thai ones.
+    for high_bytes, encoding in ((start[1::2], "utf-16-le"), (start[::2], "utf-16-be")):
+        if high_bytes and (high_bytes.count(0) + high_bytes.count(0x0E)) > _MOSTLY * len(high_bytes):
             return (encoding,)
     return ("utf-8", "cp874")
 
 
 def _ungarbled(text: str) -> str:
-    """Mend a text whose UTF-8 was once taken for Thai Windows and saved so, as Excel does without asking.
+    """Repair UTF-8 text that was read as Windows-874 and then saved, as Excel does without asking.
 
     Raises:
-        FileUnreadable: Letters were lost on that way.
+        FileUnreadable: Letters were lost in that conversion.
     """
-    found = len(_UTF8_AS_THAI.findall(text))
-    if found < _A_FEW or found * 3 < _GARBLED * len(text):
+    garbled_count = len(_UTF8_AS_THAI.findall(text))
+    if garbled_count < _A_FEW or garbled_count * 3 < _GARBLED * len(text):
         return text
     try:
         return text.translate(_TO_BYTES).encode("latin-1").decode("utf-8")

@@ -21,7 +21,7 @@ _FIGURE: Final = re.compile(r"^-?\d[\d,.]*+ ?$|(?<![\d/-])2[05]\d\d ?$")
 _EXPONENT: Final = re.compile(r"-?\d{1,2}")
 _LENGTH_UNIT: Final = re.compile(r"(?:(?<![a-z])(?:[kcm]?m|ft)|(?<![ก-๏])[กซม]?ม\.?|เมตร)$", re.IGNORECASE)
 _POWER_OF_TEN: Final = re.compile(r"[x×*(] ?10$")
-CONTEXT: Final = 8  # characters before a superscript that tell what it means
+CONTEXT: Final = 8  # the number of characters before a superscript that decide its meaning
 _MAX_RECORDS: Final = MOST_ROWS * MOST_COLUMNS // 4
 
 
@@ -41,7 +41,7 @@ Run = tuple[str, Font]
 
 
 def is_exponent(before: str, raised: str) -> bool:
-    """Tell whether superscript digits belong to the text before them, as in m² and ×10⁶."""
+    """Return whether superscript digits belong to the text before them, as in m² and ×10⁶."""
     before = before[-CONTEXT:]
     if raised in ("2", "3") and _LENGTH_UNIT.search(before):
         return True
@@ -49,26 +49,26 @@ def is_exponent(before: str, raised: str) -> bool:
 
 
 def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
-    """Return a cell's text without its invisible parts, struck-out parts and footnote marks, and what was found.
+    """Return a cell's text without invisible, struck-out and footnote parts, and the kinds of mark found.
 
     A cell that is invisible or struck out as a whole keeps its text, because the user can choose to read it.
     """
-    kept, kinds = list(runs), list[MarkKind]()
-    if all(font is PLAIN for _text, font in kept):
-        return "".join([text for text, _font in kept]), []
+    remaining, kinds = list(runs), list[MarkKind]()
+    if all(font is PLAIN for _text, font in remaining):
+        return "".join([text for text, _font in remaining]), []
     for attribute, whole, part in (
         ("is_invisible", MarkKind.INVISIBLE, MarkKind.INVISIBLE_PART),
         ("is_struck", MarkKind.STRUCK, MarkKind.STRUCK_PART),
     ):
-        found = {getattr(font, attribute) for text, font in kept if text.strip()}
-        if found == {True}:
+        states = {getattr(font, attribute) for text, font in remaining if text.strip()}
+        if states == {True}:
             kinds.append(whole)
-        elif True in found:
+        elif True in states:
             kinds.append(part)
-            kept = [(text, font) for text, font in kept if not (getattr(font, attribute) and text.strip())]
+            remaining = [(text, font) for text, font in remaining if not (getattr(font, attribute) and text.strip())]
     groups = [
         ("".join(text for text, _font in group), is_raised)
-        for is_raised, group in groupby(kept, lambda run: run[1].is_superscript)
+        for is_raised, group in groupby(remaining, lambda run: run[1].is_superscript)
     ]
     pieces: list[str] = []
     for text, is_raised in groups:
@@ -88,6 +88,7 @@ def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
 
 
 def _superscript(before: str, text: str) -> str:
+    """Convert superscript text. Exponents and degree signs are kept, and footnote marks are dropped."""
     mark = text.strip()
     if is_exponent(before, mark):
         return text.translate(_SUPERSCRIPT)
@@ -99,7 +100,7 @@ def _superscript(before: str, text: str) -> str:
 
 
 class Formatting:
-    """Gives the values of one sheet's cells, and collects `Sheet.marks` and `Sheet.scales` on the way."""
+    """Converts one sheet's cells to values, and collects `Sheet.marks` and `Sheet.scales` while doing so."""
 
     def __init__(self, *, since_1904: bool = False) -> None:
         self.marks: list[Mark] = []
@@ -164,5 +165,5 @@ def _masked(number: float, mask: str) -> str | None:
     if not 0 <= number < 10**width or number != int(number):
         return None
     digits = iter(str(int(number)).zfill(width))
-    text = "".join(next(digits) if sign in "0#" else sign for sign in mask)
+    text = "".join(next(digits) if character in "0#" else character for character in mask)
     return None if text == str(int(number)) else text

@@ -54,11 +54,11 @@ _CELLS: Final = ("td", "th")
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Look:
-    """How an element looks, including what it inherits."""
+    """The effective style of an element, including what it inherits."""
 
     font: Font = PLAIN
     is_collapsed: bool = False
-    """The element itself takes no space. Hidden rows and columns are not invisible text: they have their own rules."""
+    """Whether the element itself takes no space. Hidden rows and columns do not count as invisible text."""
     is_in_hidden: bool = False
     is_blanked: bool = False
     has_no_size: bool = False
@@ -71,7 +71,7 @@ class StyleSheet:
 
     def __init__(self) -> None:
         self.knows_backgrounds = True
-        """False if a rule that is not understood might put white text on a dark background."""
+        """Whether all backgrounds are known. An unsupported rule might put white text on a dark background."""
         self._rules = {selector: dict(rule) for selector, rule in _DEFAULTS.items()}
         self._cached_look = lru_cache(maxsize=1024)(self._look)
 
@@ -86,13 +86,13 @@ class StyleSheet:
             elif selectors:
                 rule = _declarations(text)
                 for selector in selectors.pop().split(","):
-                    if not selectors and (found := _SELECTOR.fullmatch(selector.strip())):
-                        self._rules.setdefault(found[1], {}).update(rule)
+                    if not selectors and (match := _SELECTOR.fullmatch(selector.strip())):
+                        self._rules.setdefault(match[1], {}).update(rule)
                     elif "background" in rule and ":hover" not in selector:
                         self.knows_backgrounds = False
 
     def look(self, tag: str, attributes: Mapping[str, str], parent: Look) -> Look:
-        """Return the look of an element."""
+        """Return the computed style of an element."""
         return self._cached_look(tag, tuple(attributes.items()) if attributes else (), parent)
 
     def _look(self, tag: str, attributes: tuple[tuple[str, str], ...], parent: Look) -> Look:
@@ -130,6 +130,7 @@ class StyleSheet:
         )
 
     def _rule(self, tag: str, attributes: Mapping[str, str]) -> dict[str, str]:
+        """Return the CSS declarations for an element, from its attributes, the style sheet and inline style."""
         rule = {name: _value(attributes[key]) for key, name in _ATTRIBUTES.items() if key in attributes}
         if "hidden" in attributes:
             rule["display"] = "none"
@@ -141,7 +142,10 @@ class StyleSheet:
 
 
 def _declarations(text: str) -> dict[str, str]:
-    pairs = ((name.strip(), value) for name, _, value in (one.partition(":") for one in text.lower().split(";")))
+    pairs = (
+        (name.strip(), value)
+        for name, _, value in (declaration.partition(":") for declaration in text.lower().split(";"))
+    )
     return {_ALIASES.get(name, name): _value(value) for name, value in pairs if name in _USED}
 
 
@@ -155,22 +159,23 @@ def _is_zero(value: str | None) -> bool:
 
 
 def is_web_page(text: str) -> bool:
-    """Tell whether a text is a page of the web."""
+    """Return whether a text is an HTML page."""
     return text.lstrip().startswith("<") and _SIGNS.search(text[:_LOOKED_AT]) is not None
 
 
 def read_web_page(text: str) -> list[Sheet]:
-    """Return all tables of a page as one sheet, as Excel shows them; text between them takes rows, too.
+    """Return all tables of a page as one sheet, as Excel does. Text between tables gets its own rows.
 
     Raises:
-        FileUnreadable: They are larger than lists are.
+        FileUnreadable: The tables exceed the size limits.
     """
     from lxml import etree
 
     page = _Page()
     parser = etree.HTMLParser(target=page, encoding="utf-8")  # type: ignore[call-overload]  # wants positional names
-    for at in range(0, len(text), _CHUNK):  # lxml raises our refusal only after it has parsed all that it was fed.
-        parser.feed(text[at : at + _CHUNK].encode("utf-8", "replace"))
+    # lxml raises our size error only after parsing all that it was fed.
+    for start in range(0, len(text), _CHUNK):
+        parser.feed(text[start : start + _CHUNK].encode("utf-8", "replace"))
     parser.close()
     name = _SHEET_NAME.search(text[:_LOOKED_AT])
     return [
@@ -189,13 +194,13 @@ def read_web_page(text: str) -> list[Sheet]:
 class _Table:
     """A table that is being read, perhaps within a cell of another one."""
 
-    taken: dict[int, int] = field(default_factory=dict)  # rows that cells from above still take, by column
-    cells: dict[int, list[Run]] = field(default_factory=dict)  # of the row that is being read
+    taken: dict[int, int] = field(default_factory=dict)  # by column, the rows that a cell above still covers
+    cells: dict[int, list[Run]] = field(default_factory=dict)  # the cells of the current row
     row_spans: list[Area] = field(default_factory=list)
-    spans: list[Area] = field(default_factory=list)  # of the row group
-    pieces: list[Run] | None = None  # of the cell that is being read
+    spans: list[Area] = field(default_factory=list)  # the merged cells of the current row group
+    pieces: list[Run] | None = None  # the text of the current cell
     column: int = 0
-    columns: int = 0  # that <col> has told of
+    columns: int = 0  # the number of columns that <col> elements have declared
     wide: int = 1
     high: int = 1
     is_merged: bool = True
@@ -203,14 +208,14 @@ class _Table:
     holds_tables: bool = False
 
     def read_span(self, attributes: Mapping[str, str]) -> None:
-        """Take the size of the current cell. A `rowspan` of 0 reaches to the end of the row group."""
+        """Read the size of the current cell. A `rowspan` of 0 extends to the end of the row group."""
         self.wide = _span(attributes.get("colspan"), MOST_COLUMNS)
         self.high = MOST_ROWS if attributes.get("rowspan") == "0" else _span(attributes.get("rowspan"), MOST_ROWS)
         self.is_merged = "mso-ignore" not in attributes.get("style", "")  # Excel's way to let long text overflow
 
 
 class _Page:
-    """Gathers rows from the elements of a page."""
+    """An lxml parser target that collects rows from the elements of a page."""
 
     def __init__(self) -> None:
         self.rows: list[Row] = []
@@ -224,7 +229,7 @@ class _Page:
         self.formatting = Formatting()
         self._styles = StyleSheet()
         self._css: list[str] | None = None
-        self._looks = [Look()]  # of the open elements
+        self._looks = [Look()]  # the styles of the open elements
         self._unseen = 0
 
     def start(self, tag: str, said: Mapping[str, str]) -> None:
@@ -246,27 +251,27 @@ class _Page:
         elif tag in _BLOCKS:
             self._end_of_text()
 
-    def _start_within(self, table: _Table, tag: str, said: Mapping[str, str]) -> None:
+    def _start_within(self, table: _Table, tag: str, attributes: Mapping[str, str]) -> None:
         if tag == "tr":
             table.cells, table.row_spans, table.column, table.holds_tables = {}, [], 0, False
             table.is_hidden = self._looks[-1].is_collapsed
         elif tag in _CELLS:
             table.pieces = []
             table.wide = table.high = 1
-            if said:
-                table.read_span(said)
+            if attributes:
+                table.read_span(attributes)
         elif tag == "col":
-            wide = _span(said.get("span"), MOST_COLUMNS)
+            span = _span(attributes.get("span"), MOST_COLUMNS)
             if self._looks[-1].is_collapsed:
-                self.hidden_columns.update(range(table.columns, table.columns + wide))
-            table.columns += wide
+                self.hidden_columns.update(range(table.columns, table.columns + span))
+            table.columns += span
         elif tag in _BLOCKS and table.pieces:
             table.pieces.append(("\n", PLAIN))
 
     def end(self, tag: str) -> None:
         """End an element."""
         table = self._tables[-1] if self._tables else None
-        look = self._looks.pop() if len(self._looks) > 1 else self._looks[0]
+        style = self._looks.pop() if len(self._looks) > 1 else self._looks[0]
         if tag in _UNSEEN:
             self._unseen -= 1
             self._styles.add("".join(self._css or ()))
@@ -275,7 +280,7 @@ class _Page:
             if tag in _BLOCKS:
                 self._end_of_text()
         elif tag in _CELLS and table.pieces is not None:
-            if not look.is_collapsed or table.column in self.hidden_columns:  # Otherwise the next cell moves left.
+            if not style.is_collapsed or table.column in self.hidden_columns:  # Otherwise the next cell moves left.
                 self._end_of_cell(table, table.pieces)
             table.pieces = None
         elif tag == "tr":
@@ -286,7 +291,7 @@ class _Page:
                 self._tables.pop()
 
     def data(self, piece: str) -> None:
-        """Take text; line breaks of the source are spaces."""
+        """Add character data. Line breaks in the source become spaces."""
         if self._css is not None:
             self._css.append(piece)
         if self._unseen:
@@ -302,6 +307,7 @@ class _Page:
         self._end_of_text()
 
     def _end_of_text(self) -> None:
+        """Add the text that was collected outside tables as a row of its own."""
         text = " ".join(self.formatting.text(self._number, 0, self._between).split())
         self._between.clear()
         if text:
@@ -311,13 +317,15 @@ class _Page:
     def _end_of_cell(self, table: _Table, runs: list[Run]) -> None:
         while table.taken.get(table.column, 0) > 0:
             table.column += 1
-        at = table.column
-        table.cells[at] = runs
+        position = table.column
+        table.cells[position] = runs
         if table.is_merged and (table.wide > 1 or table.high > 1):
-            table.row_spans.append(Area(self._number, at, self._number + table.high - 1, at + table.wide - 1))
-        for column in range(at, at + table.wide):
-            table.taken[column] = table.high  # this row is counted off at its end
-        table.column = at + table.wide
+            table.row_spans.append(
+                Area(self._number, position, self._number + table.high - 1, position + table.wide - 1)
+            )
+        for column in range(position, position + table.wide):
+            table.taken[column] = table.high  # The current row is subtracted when it ends.
+        table.column = position + table.wide
 
     def _end_of_row(self, table: _Table) -> None:
         table.taken = {column: rows - 1 for column, rows in table.taken.items() if rows > 1}
@@ -325,9 +333,9 @@ class _Page:
             return
         table.spans += table.row_spans
         values: list[Value] = []
-        for at, runs in table.cells.items():
-            if text := self.formatting.text(self._number, at, runs).strip():
-                values.extend([None] * (at - len(values)))
+        for position, runs in table.cells.items():
+            if text := self.formatting.text(self._number, position, runs).strip():
+                values.extend([None] * (position - len(values)))
                 values.append("\n".join(" ".join(line.split()) for line in text.split("\n")))
         if values and table.is_hidden:
             self.hidden_rows.add(self._number)
@@ -340,5 +348,6 @@ class _Page:
         table.spans, table.taken = [], {}
 
 
-def _span(text: str | None, most: int) -> int:
-    return min(max(int(text), 1), most) if text and text.isdecimal() and len(text) < len(str(most)) + 1 else 1
+def _span(text: str | None, limit: int) -> int:
+    """Parse a span attribute as a number from 1 to `limit`. An invalid value gives 1."""
+    return min(max(int(text), 1), limit) if text and text.isdecimal() and len(text) < len(str(limit)) + 1 else 1

@@ -1,4 +1,4 @@
-"""What the number format of a cell makes of a number: a date, a time, a share of a hundred."""
+"""Converts a cell's number into the date, time or percentage that its number format shows."""
 
 from __future__ import annotations
 
@@ -20,36 +20,36 @@ class Shows(Enum):
 
 _BEGINS: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet knows no zones)
 _BEGINS_1904: Final = dt.datetime(1904, 1, 1)  # noqa: DTZ001
-_NO_LEAP_DAY: Final = 60  # Excel counts 29 February 1900, which never was
+_NO_LEAP_DAY: Final = 60  # Excel's serial number for 29 February 1900, a day that did not exist
 _A_DAY: Final = 86_400
 
 
-def as_shown(number: float, how: Shows, *, since_1904: bool = False) -> Value:
+def as_shown(number: float, display: Shows, *, since_1904: bool = False) -> Value:
     """Return a number as its cell shows it."""
-    if how is Shows.PERCENT:
+    if display is Shows.PERCENT:
         return _whole(round(float(number) * 100, 10))
-    if how is Shows.NUMBER:
+    if display is Shows.NUMBER:
         return _whole(number)
-    if how is Shows.TIME and 0 <= number < 1:
+    if display is Shows.TIME and 0 <= number < 1:
         return (_BEGINS + dt.timedelta(days=number)).strftime("%H:%M")
     return date_of(number, since_1904=since_1904) or _whole(number)
 
 
 def date_of(number: float, *, since_1904: bool = False) -> dt.date | None:
-    """Return the day, or the moment, that a number of Excel means; None where no calendar has it."""
+    """Return the date or datetime of an Excel serial number, or None if it is out of range."""
     if not 0 < number < 3_000_000:  # noqa: PLR2004 (the year 9999)
         return None
-    begins = _BEGINS_1904 if since_1904 else _BEGINS + dt.timedelta(days=number < _NO_LEAP_DAY)
+    epoch = _BEGINS_1904 if since_1904 else _BEGINS + dt.timedelta(days=number < _NO_LEAP_DAY)
     seconds = round((number % 1) * _A_DAY)
     try:
-        moment = begins + dt.timedelta(days=int(number), seconds=seconds)
+        moment = epoch + dt.timedelta(days=int(number), seconds=seconds)
     except OverflowError:
         return None
     return moment if seconds else moment.date()
 
 
 def written_moment(text: str) -> dt.date | None:
-    """Return the day, or the moment, that a workbook writes as 2027-04-13T00:00:00."""
+    """Parse a timestamp such as 2027-04-13T00:00:00. Midnight gives a date, and invalid text gives None."""
     try:
         moment = dt.datetime.fromisoformat(text)
     except ValueError:

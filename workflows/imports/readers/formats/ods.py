@@ -24,7 +24,7 @@ from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Open
 
 _NUMBER_STYLES: Final = frozenset({"number-style", "currency-style", "percentage-style", "text-style"})
 _PROPERTIES: Final = frozenset(
-    f"{of}-properties" for of in ("text", "table", "table-cell", "table-row", "table-column")
+    f"{kind}-properties" for kind in ("text", "table", "table-cell", "table-row", "table-column")
 )
 _MAX_PARENTS: Final = 20
 _MAX_CONDITIONS: Final = 3
@@ -114,12 +114,12 @@ class Styles:
             self._number.text = (self._number.text + piece)[:_MAX_TEXT]
 
     def hides(self, name: str) -> bool:
-        """Tell whether the style of a sheet, row or column hides it or gives it no size."""
+        """Return whether the style of a sheet, row or column hides it or gives it no size."""
         size = self._property("row-height", name) or self._property("column-width", name)
         return self._property("display", name) == "false" or size.lstrip("0.").isalpha()
 
     def is_bold(self, name: str) -> bool:
-        """Tell whether a cell's style is bold. Thai text has the weight of complex scripts."""
+        """Return whether a cell's style is bold. Thai text uses the font weight for complex scripts."""
         return "bold" in (self._property("font-weight", name), self._property("font-weight-complex", name))
 
     def font(self, *names: str) -> Font:
@@ -146,11 +146,14 @@ class Styles:
         return self._formats[name]
 
     def _format(self, style: _NumberStyle) -> NumberFormat:
-        sections = [self._numbers[name].section(when) for when, name in style.conditions if name in self._numbers]
-        own = style.section(None)
-        return NumberFormat((*sections, own), hides_text=style.kind == "text-style" and own.literal == "")
+        sections = [
+            self._numbers[name].section(condition) for condition, name in style.conditions if name in self._numbers
+        ]
+        default = style.section(None)
+        return NumberFormat((*sections, default), hides_text=style.kind == "text-style" and default.literal == "")
 
     def _property(self, key: str, *names: str) -> str:
+        """Return a property from the innermost of these styles that sets or inherits it."""
         for name in reversed(names):
             style = self._styles.get(name)
             for _ in range(_MAX_PARENTS):
@@ -170,10 +173,10 @@ def _whole(text: str, limit: int) -> int:
 
 
 def read_document(package: Package) -> Opened:
-    """Return its sheets.
+    """Return the sheets of an .ods workbook.
 
     Raises:
-        FileUnreadable: It is locked by a password, broken or too large.
+        FileUnreadable: The workbook is password-protected, damaged or too large.
     """
     _refuse_others(package)
     styles = Styles()
@@ -185,13 +188,14 @@ def read_document(package: Package) -> Opened:
 
 
 def _refuse_others(package: Package) -> None:
+    """Raise `FileUnreadable` if the manifest shows that the file is encrypted or is not a spreadsheet."""
     names = LocalNames()
 
     def start(name: str, attributes: Attributes) -> None:
         if names[name] == "encryption-data":
             raise FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
-        said = {names[key]: value for key, value in attributes.items()}
-        if said.get("full-path") == "/" and (kind := _OTHERS.get(said.get("media-type", "").rpartition(".")[2])):
+        entry = {names[key]: value for key, value in attributes.items()}
+        if entry.get("full-path") == "/" and (kind := _OTHERS.get(entry.get("media-type", "").rpartition(".")[2])):
             raise not_a_list(kind)
 
     if _MANIFEST in package:
@@ -199,6 +203,8 @@ def _refuse_others(package: Package) -> None:
 
 
 class _Parser:
+    """Builds the sheets from the parser's events for `content.xml`."""
+
     def __init__(self, styles: Styles) -> None:
         self.sheets: list[Sheet] = []
         self.hidden: dict[str, None] = {}
@@ -231,7 +237,7 @@ class _Parser:
         self._spans: list[str] = []
         self._runs: list[Run] = []
         self._paragraphs = 0
-        self._notes = self._depth = 0  # how deep inside remarks, and inside a paragraph
+        self._notes = self._depth = 0  # the nesting depths of floating elements and of paragraphs
         self._is_visible = True
 
     def start(self, name: str, attributes: Attributes) -> None:
@@ -244,46 +250,50 @@ class _Parser:
         else:
             self._styles.start(name, attributes)
 
-    def _begin_cell(self, said: Attributes) -> None:
-        self._cell, self._runs, self._paragraphs = said, [], 0
-        self._style = self._style_of(said, self._column)
+    def _begin_cell(self, attributes: Attributes) -> None:
+        self._cell, self._runs, self._paragraphs = attributes, [], 0
+        self._style = self._style_of(attributes, self._column)
 
-    def _style_of(self, said: Attributes, column: int) -> str:
-        return said.get("style-name") or self._row.get("default-cell-style-name") or self._column_styles.get(column, "")
+    def _style_of(self, attributes: Attributes, column: int) -> str:
+        return (
+            attributes.get("style-name")
+            or self._row.get("default-cell-style-name")
+            or self._column_styles.get(column, "")
+        )
 
-    def _begin_span(self, said: Attributes) -> None:
-        self._spans.append(said.get("style-name", ""))
+    def _begin_span(self, attributes: Attributes) -> None:
+        self._spans.append(attributes.get("style-name", ""))
 
-    def _begin_note(self, _said: Attributes) -> None:
+    def _begin_note(self, _attributes: Attributes) -> None:
         self._notes += 1
 
-    def _begin_paragraph(self, _said: Attributes) -> None:
+    def _begin_paragraph(self, _attributes: Attributes) -> None:
         self._depth += 1
         if not self._notes:
             if self._paragraphs:
                 self.text("\n")
             self._paragraphs += 1
 
-    def _begin_spaces(self, said: Attributes) -> None:
-        self.text(" " * min(_count(said.get("c")), MOST_COLUMNS))
+    def _begin_spaces(self, attributes: Attributes) -> None:
+        self.text(" " * min(_count(attributes.get("c")), MOST_COLUMNS))
 
-    def _begin_row(self, said: Attributes) -> None:
-        self._filled, self._column, self._row = [], 0, said
+    def _begin_row(self, attributes: Attributes) -> None:
+        self._filled, self._column, self._row = [], 0, attributes
 
-    def _begin_column(self, said: Attributes) -> None:
-        count = _count(said.get("number-columns-repeated"))
+    def _begin_column(self, attributes: Attributes) -> None:
+        count = _count(attributes.get("number-columns-repeated"))
         columns = range(self._column, min(self._column + count, MOST_COLUMNS))
-        self._column_styles.update(dict.fromkeys(columns, said.get("default-cell-style-name", "")))
-        if self._is_hidden(said):
+        self._column_styles.update(dict.fromkeys(columns, attributes.get("default-cell-style-name", "")))
+        if self._is_hidden(attributes):
             self._hidden_columns.update(columns)
         self._column += count
 
-    def _begin_table(self, said: Attributes) -> None:
-        self._begin(said.get("name", ""))
-        self._is_visible = not self._is_hidden(said)
+    def _begin_table(self, attributes: Attributes) -> None:
+        self._begin(attributes.get("name", ""))
+        self._is_visible = not self._is_hidden(attributes)
 
-    def _is_hidden(self, said: Attributes) -> bool:
-        return said.get("visibility") in _HIDDEN or self._styles.hides(said.get("style-name", ""))
+    def _is_hidden(self, attributes: Attributes) -> bool:
+        return attributes.get("visibility") in _HIDDEN or self._styles.hides(attributes.get("style-name", ""))
 
     def end(self, name: str) -> None:
         kind = self._names[name]
@@ -321,44 +331,53 @@ class _Parser:
             self._runs.append((piece, self._styles.font(self._style, *self._spans[-_MAX_NESTING:])))
 
     def _end_of_cell(self) -> None:
-        said = self._cell
-        times = _count(said.get("number-columns-repeated"))
-        has_value = said.get("value") or said.get("date-value")
+        attributes = self._cell
+        repeats = _count(attributes.get("number-columns-repeated"))
+        has_value = attributes.get("value") or attributes.get("date-value")
         if has_value or any(text.strip() for text, _font in self._runs):
-            self._filled.append((range(self._column, self._column + times), said, self._runs))
-        elif "formula" in said and "value-type" not in said and not self._paragraphs:
+            self._filled.append((range(self._column, self._column + repeats), attributes, self._runs))
+        elif "formula" in attributes and "value-type" not in attributes and not self._paragraphs:
             self._uncomputed.append((self._number, self._column))
         if not self._is_visible and (self._filled or self._uncomputed):
             self.hidden[self._name] = None
-        wide, high = _count(said.get("number-columns-spanned")), _count(said.get("number-rows-spanned"))
-        if wide > 1 or high > 1:
-            self._merged.append(Area(self._number, self._column, self._number + high - 1, self._column + wide - 1))
-        self._column += times
+        colspan, rowspan = (
+            _count(attributes.get("number-columns-spanned")),
+            _count(attributes.get("number-rows-spanned")),
+        )
+        if colspan > 1 or rowspan > 1:
+            self._merged.append(
+                Area(self._number, self._column, self._number + rowspan - 1, self._column + colspan - 1)
+            )
+        self._column += repeats
 
     def _end_of_row(self) -> None:
-        times = _count(self._row.get("number-rows-repeated"))
+        repeats = _count(self._row.get("number-rows-repeated"))
         if self._is_visible and self._filled:
-            numbers = range(self._number, self._number + min(times, MOST_ROWS + 1))
+            numbers = range(self._number, self._number + min(repeats, MOST_ROWS + 1))
             for number in numbers:
                 self._collector.row(number, self._values(number), self._rows)
             if self._is_hidden(self._row):
                 self._hidden_rows.update(numbers)
-        self._number += times
+        self._number += repeats
 
     def _values(self, row: int) -> list[Value]:
-        width = max(columns.stop for columns, _said, _runs in self._filled)
+        width = max(columns.stop for columns, _attributes, _runs in self._filled)
         if width > MOST_COLUMNS:
             raise too_large()
-        values = {at: self._value(row, at, said, runs) for columns, said, runs in self._filled for at in columns}
-        return [values.get(at) for at in range(width)]
+        values = {
+            column: self._value(row, column, attributes, runs)
+            for columns, attributes, runs in self._filled
+            for column in columns
+        }
+        return [values.get(column) for column in range(width)]
 
-    def _value(self, row: int, column: int, said: Attributes, runs: list[Run]) -> Value:
-        style = self._style_of(said, column)
-        kind, code, font = said.get("value-type"), self._styles.number_format(style), self._styles.font(style)
-        if kind == "date" and (moment := written_moment(said.get("date-value", ""))):
+    def _value(self, row: int, column: int, attributes: Attributes, runs: list[Run]) -> Value:
+        style = self._style_of(attributes, column)
+        kind, code, font = attributes.get("value-type"), self._styles.number_format(style), self._styles.font(style)
+        if kind == "date" and (moment := written_moment(attributes.get("date-value", ""))):
             self._formatting.font(row, column, font)
             return moment
-        if kind in ("float", "currency", "percentage") and (number := _number(said.get("value", ""))) is not None:
+        if kind in ("float", "currency", "percentage") and (number := _number(attributes.get("value", ""))) is not None:
             code = PERCENT if kind == "percentage" and code is GENERAL else code
             return self._formatting.number(row, column, number, code, font)
         if self._styles.is_bold(style):

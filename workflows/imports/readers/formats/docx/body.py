@@ -39,18 +39,22 @@ _AFTER_TAB: Final = re.compile(r"(?:\t|   ) *(?:หน้า ?)?[^\s]{1,8}(?: ?[
 _PUSHED: Final = re.compile(r"(?: *\t){4}|\s{30}")
 _TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
 _TAIL: Final = 30
-_TEXT_WIDTH: Final = 9_000  # in twips, where the document names none
+_TEXT_WIDTH: Final = 9_000  # the default, in twips (twentieths of a point)
 _ALIGNMENTS: Final = {
-    "center": Align.CENTER, "right": Align.RIGHT, "end": Align.RIGHT, "both": Align.JUSTIFY,
-    "distribute": Align.JUSTIFY, "thaiDistribute": Align.JUSTIFY,
-}  # fmt: skip
+    "center": Align.CENTER,
+    "right": Align.RIGHT,
+    "end": Align.RIGHT,
+    "both": Align.JUSTIFY,
+    "distribute": Align.JUSTIFY,
+    "thaiDistribute": Align.JUSTIFY,
+}
 
 
 def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
     """Parse the main part of a document, with its styles and numbering.
 
     Raises:
-        FileUnreadable: It is damaged or too large.
+        FileUnreadable: The document is damaged or too large.
     """
     parts = dict(related_parts(package, main, optional=True).values())
     if package.size_of(main) > LARGEST:
@@ -63,19 +67,25 @@ def open_body(package: Package, main: str) -> tuple[Element, Styles, Numbering]:
 
 
 class Body:
-    """Reads one document once; a passage without text carries the notes and figures of its place."""
+    """Reads the body of one document, once.
+
+    Figures and notes between paragraphs are yielded as passages without text.
+    """
 
     def __init__(
         self, body: Element, styles: Styles, numbering: Numbering, drawings: Drawings, new_runs: Callable[[], Runs]
     ) -> None:
         self._body, self._styles, self._numbering = body, styles, numbering
         self._drawings, self._new_runs = drawings, new_runs
-        found = list(body.within(("sectPr", "bookmarkStart")))
-        sections = [one for one in found if one.name == "sectPr"]
-        self._next_section = dict(zip([body, *sections], sections, strict=False))  # Word describes one at its end
-        self.is_book = any(printed_as(mark_in(one.said("name"))) for one in found)
-        self._automatic = {  # the book turns the page for a wide table by itself
-            one["pPr"]["sectPr"] for one in body.parts if one["pPr"]["pStyle"].said() == "AutoLandscape"
+        markers = list(body.within(("sectPr", "bookmarkStart")))
+        sections = [marker for marker in markers if marker.name == "sectPr"]
+        # Word stores a section at its end.
+        self._next_section = dict(zip([body, *sections], sections, strict=False))
+        self.is_book = any(printed_as(mark_in(marker.said("name"))) for marker in markers)
+        self._automatic = {  # The plan book switches to landscape automatically for a wide table.
+            paragraph["pPr"]["sectPr"]
+            for paragraph in body.parts
+            if paragraph["pPr"]["pStyle"].said() == "AutoLandscape"
         }
         self._cells, self._width, self._is_landscape = 0, _TEXT_WIDTH, False
         self._reported_lists: set[str] = set()
@@ -88,6 +98,7 @@ class Body:
         yield from self._flow(self._body, self._new_runs())
 
     def _section_after(self, end: Element) -> Iterator[Seen]:
+        """Start the section that follows `end`, and yield a section break if the orientation changes."""
         if section := self._next_section.get(end):
             width, height = (section["pgSz"].number(side) or 0 for side in "wh")
             margins = sum(section["pgMar"].number(side) or 0 for side in ("left", "right"))
@@ -99,58 +110,63 @@ class Body:
                 yield _between([Block(kind=BlockKind.SECTION_BREAK, landscape=is_landscape)])
 
     def _flow(self, element: Element, runs: Runs) -> Iterator[Seen]:
-        """Yield what stands in the body, a cell or a box."""
+        """Yield the passages in the body, a table cell or a text box."""
         gathered, nesting = Gathered(), Nesting(by_indent=not self.is_book)
         blocks = list(element.within(_BLOCKS))
         for block, following in zip(blocks, [*blocks[1:], NONE], strict=False):
             if block.name == "p":
-                own = block["pPr"]
-                style = own["pStyle"].said() or self._styles.usual
-                looks = {} if self.is_book else self._styles.usual_run | self._styles[style].run
-                runs.gather(block, looks, gathered)  # the styles of the plan book are layout, not content
-                is_deleted = any(own["rPr"][name] for name in GONE)  # its end was
+                properties = block["pPr"]
+                style = properties["pStyle"].said() or self._styles.usual
+                formatting = {} if self.is_book else self._styles.usual_run | self._styles[style].run
+                runs.gather(block, formatting, gathered)  # the styles of the plan book are layout, not content
+                is_deleted = any(properties["rPr"][name] for name in GONE)  # The paragraph mark was deleted.
                 gathered.odd += [(Odd.TRACKED, "")] if is_deleted else []
-                is_joined = is_deleted or own["framePr"].said("dropCap") in {"drop", "margin"}
+                is_joined = is_deleted or properties["framePr"].said("dropCap") in {"drop", "margin"}
                 if not is_joined or following.name != "p":
-                    is_gone = is_deleted and not gathered.pieces
-                    yield from self._paragraph(NONE if is_gone else own, "" if is_gone else style, gathered, nesting)
+                    is_removed = is_deleted and not gathered.pieces
+                    yield from self._paragraph(
+                        NONE if is_removed else properties, "" if is_removed else style, gathered, nesting
+                    )
                     gathered = Gathered()
-                yield from self._section_after(own["sectPr"])
+                yield from self._section_after(properties["sectPr"])
             elif block.name == "tbl":
                 yield from self._table(block, runs)
             elif block.name == "live":
                 yield from self._live(block)
             elif block.name == "sdt" and not block["sdtPr"]["showingPlcHdr"].is_on:
                 is_contents = "contents" in block["sdtPr"]["docPartObj"]["docPartGallery"].said().lower()
-                for one in self._flow(block["sdtContent"], runs):
-                    yield replace(one, is_contents=True) if is_contents else one
+                for passage in self._flow(block["sdtContent"], runs):
+                    yield replace(passage, is_contents=True) if is_contents else passage
             elif block.name != "sdt":
                 yield _between(odd=[(Odd.TRACKED if block.name in GONE else Odd.EMBEDDED, "")])
 
     def _live(self, printed: Element) -> Iterator[Seen]:
-        title = next(filter(None, (one.words() for one in printed.within(("p",)))), "")
+        """Yield a placeholder for a live block instead of its printed content."""
+        title = next(filter(None, (paragraph.words() for paragraph in printed.within(("p",)))), "")
         yield _between([Block(id=printed.said(), kind=BlockKind.LIVE)], [(Odd.PRINTED, title)])
         for section in printed.within(("sectPr",)):
             yield from self._section_after(section)
 
-    def _paragraph(self, own: Element, key: str, gathered: Gathered, nesting: Nesting) -> Iterator[Seen]:
-        style = self._styles[key]
-        said = style.paragraph | settings(own)
-        outline = said.get("outlineLvl", NONE).number()
+    def _paragraph(self, properties: Element, style_id: str, gathered: Gathered, nesting: Nesting) -> Iterator[Seen]:
+        style = self._styles[style_id]
+        effective = style.paragraph | settings(properties)
+        outline = effective.get("outlineLvl", NONE).number()
         level = style.level if outline is None else outline + 1 if outline < LEVELS else 0
-        item = self._numbering.next_item(own["numPr"], key)
+        item = self._numbering.next_item(properties["numPr"], style_id)
         shape = Shape.HEADING if level else Shape.ITEM if item else Shape.PARAGRAPH
-        form = nesting.form_of(None if level else item, own["ind"])
-        align = _ALIGNMENTS.get((own["jc"] if self.is_book else said.get("jc", NONE)).said(), Align.LEFT)
+        form = nesting.form_of(None if level else item, properties["ind"])
+        align = _ALIGNMENTS.get((properties["jc"] if self.is_book else effective.get("jc", NONE)).said(), Align.LEFT)
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
         pieces, label = joined(gathered.pieces), item.label if item else ""
-        typed = "".join(one.text for one in gathered.pieces)
+        typed = "".join(piece.text for piece in gathered.pieces)
         if item and item.has_lost_format and item.list_id not in self._reported_lists:
             self._reported_lists.add(item.list_id)
             gathered.odd.append((Odd.NUMBER_FORMAT, f"{label} {typed}"))
-        indent = sum(own["ind"].number(side) or 0 for side in ("left", "firstLine"))
-        drawings = [(self._drawings.read(one, self._width), first and not level) for one, first in gathered.drawings]
-        yield from (_between(one.blocks, one.odd) for one, is_first in drawings if is_first)
+        indent = sum(properties["ind"].number(side) or 0 for side in ("left", "firstLine"))
+        drawings = [
+            (self._drawings.read(drawing, self._width), first and not level) for drawing, first in gathered.drawings
+        ]
+        yield from (_between(drawing.blocks, drawing.odd) for drawing, is_first in drawings if is_first)
         yield Seen(
             passage=Passage(shape=shape, pieces=pieces, level=level, label=label, mark=gathered.mark, form=form),
             size=max(gathered.sizes, key=gathered.sizes.__getitem__, default=0),
@@ -160,65 +176,72 @@ class Body:
             ends_in_tab=_AFTER_TAB.search(typed[-_TAIL:]) is not None,
             inner_tabs=_TYPED_LABEL.sub("", typed.strip()).count("\t"),
             is_pushed_right=indent > self._width / 3 or _PUSHED.match(typed.lstrip("\n")) is not None,
-            has_page_break=gathered.has_page_break or own["pageBreakBefore"].is_on or bool(own["sectPr"]),
+            has_page_break=gathered.has_page_break or properties["pageBreakBefore"].is_on or bool(properties["sectPr"]),
             odd=gathered.odd,
         )
-        yield from (_between(one.blocks, one.odd) for one, is_first in drawings if not is_first)
-        for box in (box for one, _is_first in drawings for box in one.boxes):
+        yield from (_between(drawing.blocks, drawing.odd) for drawing, is_first in drawings if not is_first)
+        for box in (box for drawing, _is_first in drawings for box in drawing.boxes):
             yield _between(odd=[(Odd.TEXT_BOX, box.words())] if box.words().strip() else [])
             yield from self._flow(box, self._new_runs())
 
     def _table(self, table: Element, runs: Runs) -> Iterator[Seen]:
-        every = list(table.within(("tr",)))
-        rows = [(row, list(cells_of(row))) for row in every if not row["trPr"]["del"]]
-        odd = [(Odd.TRACKED, "") for row in every if any(row["trPr"][name] for name in (*GONE, *COME))]
+        all_rows = list(table.within(("tr",)))
+        rows = [(row, list(cells_of(row))) for row in all_rows if not row["trPr"]["del"]]
+        notes = [(Odd.TRACKED, "") for row in all_rows if any(row["trPr"][name] for name in (*GONE, *COME))]
         if len(rows) == 1 and len(rows[0][1]) == 1 and not self.is_book:  # a frame around some text
-            yield _between(odd=odd)
+            yield _between(odd=notes)
             yield from self._flow(rows[0][1][0], runs)
             return
-        widths = [one.number("w") or 0 for one in table["tblGrid"].parts if one.name == "gridCol"]
+        widths = [
+            grid_column.number("w") or 0 for grid_column in table["tblGrid"].parts if grid_column.name == "gridCol"
+        ]
         grid, outer = Grid(widths), self._width
         for row, cells in rows:
             column = before = row["trPr"]["gridBefore"].number() or 0
-            read = []
+            word_cells = []
             for cell in cells:
                 span = cell["tcPr"]["gridSpan"].number() or 1
                 self._width, column = sum(widths[column : column + span]) or outer, column + span
-                within = list(self._flow(NONE if cell["tcPr"]["cellDel"] else cell, runs))
-                read.append(_cell(cell["tcPr"], within, odd))
-            grid.add(read, before=before, is_header=row["trPr"]["tblHeader"].is_on)
+                contents = list(self._flow(NONE if cell["tcPr"]["cellDel"] else cell, runs))
+                word_cells.append(_cell(cell["tcPr"], contents, notes))
+            grid.add(word_cells, before=before, is_header=row["trPr"]["tblHeader"].is_on)
             self._cells += grid.width
             if self._cells > MOST_CELLS:
                 raise too_long()
         self._width = outer
         passage = grid.passage(is_exact=self.is_book)
         if is_too_large(passage.form):
-            odd.append((Odd.TABLE_AS_TEXT, ""))
-        yield Seen(passage=passage, odd=odd) if passage.cells else _between([one for one, _ in passage.blocks()], odd)
+            notes.append((Odd.TABLE_AS_TEXT, ""))
+        yield (
+            Seen(passage=passage, odd=notes)
+            if passage.cells
+            else _between([block for block, _ in passage.blocks()], notes)
+        )
 
 
 def is_too_large(block: Block) -> bool:
-    """Tell whether a block is a table past the limits of a chapter."""
+    """Return whether a block is a table that exceeds the limits of a chapter."""
     rows, columns = (len(block.table.rows), len(block.table.columns)) if block.table else (0, 0)
     return rows > MAX_ROWS or columns > MAX_COLUMNS or rows * columns > MAX_CELLS
 
 
 def _between(blocks: Sequence[Block] = (), odd: Sequence[tuple[Odd, str]] = ()) -> Seen:
+    """Return a passage without text, which carries blocks and notes that lie between paragraphs."""
     return Seen(passage=replace(NOTHING, attached=blocks), odd=odd)
 
 
-def _cell(said: Element, within: Sequence[Seen], odd: list[tuple[Odd, str]]) -> WordCell:
-    """Return a cell, and add its notes to those of its table."""
-    odd += [(Odd.TRACKED, "")] if said["cellDel"] or said["cellIns"] else []
+def _cell(properties: Element, contents: Sequence[Seen], notes: list[tuple[Odd, str]]) -> WordCell:
+    """Build a cell from its contents, and append their notes to the table's `notes`."""
+    notes += [(Odd.TRACKED, "")] if properties["cellDel"] or properties["cellIns"] else []
     blocks: list[Labelled] = []
     lines: list[str] = []
-    for one in within:
-        odd += one.odd
-        passage = replace(one.passage, shape=Shape.PARAGRAPH) if one.passage.level else one.passage
+    for content in contents:
+        notes += content.odd
+        passage = replace(content.passage, shape=Shape.PARAGRAPH) if content.passage.level else content.passage
         lines += f"{passage.label} {passage.text}{'; '.join(passage.lines)}".split("\n")
         for block, label in passage.blocks():
             if block.table:
-                odd.append((Odd.TABLE_AS_TEXT, ""))
+                notes.append((Odd.TABLE_AS_TEXT, ""))
                 blocks += [(line, "") for line in as_paragraphs(block)]
             elif block.kind in CELL_KINDS and block != MISSING_FIGURE:
                 is_below_image = blocks and blocks[-1][0].image
@@ -226,9 +249,9 @@ def _cell(said: Element, within: Sequence[Seen], odd: list[tuple[Odd, str]]) -> 
     return WordCell(
         text="\n".join(" ".join(line.split()) for line in lines if line.strip()),
         blocks=counted(blocks),
-        span=said["gridSpan"].number() or 1,
-        goes_on_down=bool(said["vMerge"]) and said["vMerge"].said() != "restart",
-        goes_on_across=bool(said["hMerge"]) and said["hMerge"].said() != "restart",
+        span=properties["gridSpan"].number() or 1,
+        goes_on_down=bool(properties["vMerge"]) and properties["vMerge"].said() != "restart",
+        goes_on_across=bool(properties["hMerge"]) and properties["hMerge"].said() != "restart",
     )
 
 
@@ -248,7 +271,10 @@ def collapse_live_ranges(body: Element, styles: Styles) -> None:
 
 
 def _ranges(body: Element) -> dict[str, tuple[int, int]]:
-    """LibreOffice may save a bookmark as two of the same name, one at each end."""
+    """Return the index of the first and last body element in each live block's bookmark.
+
+    LibreOffice may save a bookmark as two of the same name, one at each end.
+    """
     names: dict[str, str] = {}
     ranges: dict[str, tuple[int, int]] = {}
     for index, part in enumerate(body.parts):
@@ -261,6 +287,7 @@ def _ranges(body: Element) -> dict[str, tuple[int, int]]:
 
 
 def _role(part: Element, styles: Styles) -> str:
+    """Return an element's role in a live block: table, figure, caption, source or an empty string."""
     if part.name == "tbl":
         return "table"
     style = styles[part["pPr"]["pStyle"].said()].name

@@ -1,4 +1,7 @@
-"""The hidden bookmarks by which the plan book knows its parts again, after people have edited it in Word."""
+"""The hidden bookmarks that identify the parts of a plan book after it was edited in Word.
+
+Each bookmark's name contains a mark, which is a letter for the kind of part, followed by any digests.
+"""
 
 from __future__ import annotations
 
@@ -9,16 +12,16 @@ from typing import Final, NamedTuple
 from workflows.core.thai import tidy
 
 DEEPEST_CHAPTER: Final = 3
-"""The book gives deeper chapters, and all headings within a chapter, the next level."""
+"""The deepest chapter level. Deeper chapters and all headings within a chapter get the next level."""
 PART: Final = "P"
-"""Of a heading whose part is printed from the plan's data."""
+"""The mark of a heading whose section is generated from the plan's data."""
 _LINE, _CHAPTER, _LIVE = "L", "C", "G"
-_DIGITS: Final = 10  # three of them fit into the 40 signs of a name
+_DIGITS: Final = 10  # Three digests fit into the 40 characters of a bookmark name.
 _NAME: Final = re.compile(rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
 
 
 class Printed(NamedTuple):
-    """A chapter as it was printed, in digests."""
+    """The digests of a chapter's id, title and text at the time when it was printed."""
 
     uid: str
     title: str
@@ -26,17 +29,17 @@ class Printed(NamedTuple):
 
     @property
     def mark(self) -> str:
-        """That of its heading."""
+        """The mark of the chapter's heading."""
         return _CHAPTER + "".join(self)
 
 
 def digest(text: str) -> str:
-    """Return what stands for a text in a mark."""
+    """Return the short hash that represents a text in a mark."""
     return hashlib.sha256(text.encode()).hexdigest()[:_DIGITS]
 
 
 def of_line(text: str) -> str:
-    """Return the mark of a line that the layout adds; it holds only while the line says the same."""
+    """Return the mark of a line that the layout adds. It matches only while the text is unchanged."""
     return _LINE + digest(tidy(text))
 
 
@@ -46,15 +49,15 @@ def of_live(block_id: str) -> str:
 
 
 def is_live(mark: str) -> bool:
-    """Tell whether a mark belongs to a live block."""
+    """Return whether a mark belongs to a live block."""
     return mark.startswith(_LIVE)
 
 
 def printed_as(mark: str) -> Printed | None:
-    """Return the chapter that a mark means, if any."""
+    """Return the digests in a chapter's mark, or None for any other mark."""
     if not mark.startswith(_CHAPTER):
         return None
-    return Printed(*(mark[at : at + _DIGITS] for at in range(1, len(mark), _DIGITS)))
+    return Printed(*(mark[start : start + _DIGITS] for start in range(1, len(mark), _DIGITS)))
 
 
 def bookmark_name(mark: str, number: int) -> str:
@@ -63,6 +66,6 @@ def bookmark_name(mark: str, number: int) -> str:
 
 
 def mark_in(name: str) -> str:
-    """Return the mark of a bookmark; empty of one that is not ours."""
-    found = _NAME.fullmatch(name)
-    return found[1] if found else ""
+    """Return the mark in a bookmark's name, or an empty string if the plan book did not create it."""
+    match = _NAME.fullmatch(name)
+    return match[1] if match else ""

@@ -14,26 +14,29 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.formats.docx.elements import NONE, Element
 
 FROM_CHART: Final = "chart"
-"""The provisional ID of such a table, which may have the caption of a figure."""
+"""The provisional ID of a table made from a chart. Such a table may have the caption of a figure."""
 _NUMBER: Final = re.compile(r"-?\d{1,20}(?:\.\d+)?(?:[Ee][-+]?\d{1,2})?")
 _DAY_ZERO: Final = dt.date(1899, 12, 30)
 
 
 def chart_table(chart: Element) -> Block | None:
-    """Return a row for each category and a column for each series; None without data or past a table's limits."""
-    series = list(chart.within(("ser",)))
-    if len(series) >= MAX_COLUMNS:
+    """Return a table with a row for each category and a column for each series.
+
+    Return None if the chart has no data or exceeds the limits of a table.
+    """
+    all_series = list(chart.within(("ser",)))
+    if len(all_series) >= MAX_COLUMNS:
         return None
     rows: dict[tuple[int, str], dict[int, str]] = {}
     categories: dict[int, str] = {}
-    for column, one in enumerate(series):
-        categories = _points(one["cat"] or one["xVal"]) or categories
-        for index, value in _points(one["val"] or one["yVal"], separator=",").items():
+    for column, series in enumerate(all_series):
+        categories = _points(series["cat"] or series["xVal"]) or categories
+        for index, value in _points(series["val"] or series["yVal"], separator=",").items():
             rows.setdefault((index, categories.get(index, str(index + 1))), {})[column] = value
-    if not 0 < len(rows) < min(MAX_ROWS, MAX_CELLS // (len(series) + 1)):
+    if not 0 < len(rows) < min(MAX_ROWS, MAX_CELLS // (len(all_series) + 1)):
         return None
-    header = ["", *(tidy(" ".join(name.text for name in one["tx"].within(("v",)))) for one in series)]
-    body = ([key[1], *(rows[key].get(column, "") for column in range(len(series)))] for key in sorted(rows))
+    header = ["", *(tidy(" ".join(name.text for name in series["tx"].within(("v",)))) for series in all_series)]
+    body = ([key[1], *(rows[key].get(column, "") for column in range(len(all_series)))] for key in sorted(rows))
     caption = tidy(" ".join(title.words() for title in chart.within(("title",))))  # axis titles hold the units
     return Block(id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=table_of([header, *body], header_rows=1))
 
@@ -46,13 +49,14 @@ def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
 
 
 def _points(data: Element, separator: str = "") -> dict[int, str]:
+    """Return the cached points of a series as text, by index."""
     code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
-    found: dict[int, str] = {}
+    points: dict[int, str] = {}
     for point in data.within(("pt",)):
         index, text = point.number("idx") or 0, point["v"].text
         if "yy" in code and re.fullmatch(r"\d{5,6}", text):
             text = str(_DAY_ZERO + dt.timedelta(days=int(text)))
         elif (code or separator) and _NUMBER.fullmatch(text):
             text = _number_text(float(text), is_percent="%" in code, grouped=bool(separator))
-        found[index] = tidy(f"{text} {found.get(index, '')}")  # categories may have several levels
-    return found
+        points[index] = tidy(f"{text} {points.get(index, '')}")  # categories may have several levels
+    return points

@@ -30,8 +30,10 @@ _CSS_WIDTH: Final = re.compile(rf"(?:^|;) *width: *(\d{{1,5}}(?:\.\d+)?)({'|'.jo
 _FILE_PATH: Final = re.compile(r"[A-Za-z]:\\|\\\\|.*\.(?:png|jpe?g|gif|bmp)$", re.IGNORECASE)
 """Word fills the alternative text with the path of the file, which may name its owner."""
 _REFUSALS: Final[dict[object, Odd]] = {
-    "too_large": Odd.LARGE_IMAGE, "too_many_pixels": Odd.LARGE_IMAGE, "other_type": Odd.IMAGE_FORMAT,
-}  # fmt: skip
+    "too_large": Odd.LARGE_IMAGE,
+    "too_many_pixels": Odd.LARGE_IMAGE,
+    "other_type": Odd.IMAGE_FORMAT,
+}
 _CONTENT: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
 _SIDES: Final = ("left", "top", "right", "bottom")
 _NUMBER: Final = re.compile(r"(-?(?:\d{1,10}(?:\.\d*)?|\.\d+))([f%]?)")
@@ -53,7 +55,7 @@ class View(NamedTuple):
         crop = (_share(area.said(side[0]), 100_000) or _share(picture.said(f"crop{side}"), 1) for side in _SIDES)
         mirrored, flipped = (frame.said(name) in {"1", "true"} for name in ("flipH", "flipV"))
         turns = round(_share(frame.said("rot"), _QUARTER_TURN)) % 4
-        return cls(tuple(max(0, min(1, one)) for one in crop), mirrored, flipped, turns)
+        return cls(tuple(max(0, min(1, share)) for share in crop), mirrored, flipped, turns)
 
     def apply(self, image: PillowImage) -> PillowImage:
         """Return the visible part of an image; it has at least one pixel."""
@@ -68,8 +70,9 @@ class View(NamedTuple):
 
 
 def _share(text: str, whole: int) -> float:
-    found = _NUMBER.fullmatch(text)
-    return float(found[1]) / {"f": 65_536, "%": 100}.get(found[2], whole) if found else 0
+    """Parse a fraction given in per cent, in 65,536ths (`f`) or in parts of `whole`."""
+    match = _NUMBER.fullmatch(text)
+    return float(match[1]) / {"f": 65_536, "%": 100}.get(match[2], whole) if match else 0
 
 
 @dataclass(slots=True)
@@ -100,26 +103,26 @@ class Drawings:
         drawn, content = Drawn(), list(drawing.within(_CONTENT))
         alt = tidy(_first(drawing, "docPr").said("descr") or _first(drawing, "shape").said("alt"))
         alt = "" if _FILE_PATH.match(alt) else alt
-        for one in content:
-            if one.name == "txbxContent":
-                drawn.boxes.append(one)
-            elif one.name == "textpath":
-                drawn.blocks += [Block(runs=(Run(text=text),))] if (text := tidy(one.said("string"))) else []
-            elif one.name == "chart" and (table := chart_table(self._tree(one.said("id")))):
+        for element in content:
+            if element.name == "txbxContent":
+                drawn.boxes.append(element)
+            elif element.name == "textpath":
+                drawn.blocks += [Block(runs=(Run(text=text),))] if (text := tidy(element.said("string"))) else []
+            elif element.name == "chart" and (table := chart_table(self._tree(element.said("id")))):
                 drawn.blocks.append(table)
                 drawn.odd.append((Odd.CHART, table.caption))
-            elif one.name == "relIds":
-                drawn.blocks += _diagram_text(self._tree(one.said("dm")))
+            elif element.name == "relIds":
+                drawn.blocks += _diagram_text(self._tree(element.said("dm")))
                 drawn.miss(Odd.DIAGRAM)
-            elif isinstance(found := self._image(one), Odd):
-                drawn.miss(found, alt)
+            elif isinstance(encoded := self._image(element), Odd):
+                drawn.miss(encoded, alt)
             else:
-                sha256, file = found
+                sha256, file = encoded
                 width = max(1, min(100, round(100 * (_width(drawing) or available) / available)))
                 image = Image(sha256=sha256, pixel_width=file.width, pixel_height=file.height, width=width, alt=alt)
                 drawn.blocks.append(Block(kind=BlockKind.IMAGE, image=image))
         shapes = drawing.within(("wsp", "line", "oval"))
-        if not content or any(not any(one.within(_CONTENT)) for one in shapes):
+        if not content or any(not any(shape.within(_CONTENT)) for shape in shapes):
             drawn.odd.append((Odd.PICTURE, alt))
         return drawn
 
@@ -130,6 +133,7 @@ class Drawings:
             return NONE
 
     def _image(self, picture: Element) -> tuple[str, EncodedImage] | Odd:
+        """Return a picture's hash and encoded image, or the reason why it cannot be imported."""
         source = _first(picture, "blip") or picture
         name = self._parts.get(source.said("embed") or source.said("id"), "")
         if picture.name == "chart" or name not in self._package:
@@ -157,13 +161,14 @@ def _first(element: Element, name: str) -> Element:
 
 
 def _width(drawing: Element) -> float:
+    """Return the width of a drawing in twips, or 0 if it states none."""
     if re.fullmatch(r"\d{1,12}", extent := _first(drawing, "extent").said("cx")):
         return int(extent) / _EMU_PER_TWIP
-    found = _CSS_WIDTH.search(_first(drawing, "shape").said("style"))
-    return float(found[1]) * _TWIPS[found[2]] if found else 0
+    match = _CSS_WIDTH.search(_first(drawing, "shape").said("style"))
+    return float(match[1]) * _TWIPS[match[2]] if match else 0
 
 
 def _diagram_text(data: Element) -> Iterator[Block]:
     for point in data.within(("pt",)):
-        if text := tidy(" ".join(one.words() for one in point.within(("p",)))):
+        if text := tidy(" ".join(paragraph.words() for paragraph in point.within(("p",)))):
             yield Block(kind=BlockKind.BULLET, runs=(Run(text=text),))

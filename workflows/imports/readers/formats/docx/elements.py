@@ -1,4 +1,4 @@
-"""A part of a document of Word as a tree of its elements, counted while it is parsed."""
+"""Parses an XML part of a Word document into a tree of elements, and enforces size limits while parsing."""
 
 from __future__ import annotations
 
@@ -11,22 +11,35 @@ from workflows.imports.readers.formats.zip_archives import LocalNames, Package, 
 
 _MOST_ELEMENTS: Final = 1_500_000
 _MOST_WITH_EMPTY: Final = 250_000
-"""Paragraphs, also those that say nothing and those in cells."""
+"""The limit on paragraphs, including empty ones and those in table cells."""
 _DEEPEST: Final = 120
 _LONGEST_NUMBER: Final = 6
 _OFF: Final = frozenset({"0", "false", "off"})
 _WITH_TEXT: Final = frozenset({"t", "instrText", "v", "formatCode"})
-_LOOKS: Final = frozenset({
-    "lang", "color", "spacing", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
-    "proofErr", "noProof", "lsdException",
-})  # fmt: skip
-"""Most elements of a document are these, and nothing asks for them."""
+_LOOKS: Final = frozenset(
+    {
+        "lang",
+        "color",
+        "spacing",
+        "shd",
+        "tcW",
+        "vAlign",
+        "top",
+        "bottom",
+        "left",
+        "right",
+        "proofErr",
+        "noProof",
+        "lsdException",
+    }
+)
+"""Formatting elements that make up most of a document. No reader needs them, so they are dropped."""
 _SHARED: Final = frozenset({"rFonts", "ind", "cs"})
-"""These repeat throughout a document, so equal ones are kept once."""
+"""Elements that repeat throughout a document. Equal ones share one object."""
 
 
 class Element:
-    """An element by its name without namespace."""
+    """An XML element, named without its namespace. `parts` holds its children."""
 
     __slots__ = ("_said", "name", "parts", "text")
 
@@ -38,28 +51,28 @@ class Element:
         return self is not NONE
 
     def __getitem__(self, name: str) -> Element:
-        """Return the first part of a name; where there is none, an element that is false and has nothing."""
+        """Return the first child with this name, or else `NONE`, which is empty and false."""
         for part in self.parts:
             if part.name == name:
                 return part
         return NONE
 
     def said(self, name: str = "val") -> str:
-        """Return an attribute; empty where it lacks."""
+        """Return an attribute, or an empty string if it is missing."""
         return local(self._said, name) or ""
 
     def number(self, name: str = "val") -> int | None:
         """Return an attribute that is a whole number."""
-        said = self.said(name)
-        return int(said) if said.isdecimal() and len(said) <= _LONGEST_NUMBER else None
+        digits = self.said(name)
+        return int(digits) if digits.isdecimal() and len(digits) <= _LONGEST_NUMBER else None
 
     @property
     def is_on(self) -> bool:
-        """Whether it is there as a switch, and not turned off."""
+        """Whether this on/off property is present and not turned off."""
         return bool(self) and self.said() not in _OFF
 
     def within(self, names: Collection[str]) -> Iterator[Element]:
-        """Yield the outermost elements of some names below it; what is there a second time for old programs, once."""
+        """Yield the outermost descendants with these names, skipping fallback copies for older programs."""
         for part in self.shown():
             if part.name in names:
                 yield part
@@ -67,12 +80,12 @@ class Element:
                 yield from part.within(names)
 
     def shown(self) -> list[Element]:
-        """Return its parts; of alternatives the first."""
+        """Return the children. For `AlternateContent`, return only the first alternative."""
         return self.parts[:1] if self.name == "AlternateContent" else self.parts
 
     def words(self) -> str:
-        """Return all text below it, without its looks."""
-        return "".join(one.text for one in self.within(("t",)))
+        """Return all text inside the element, without formatting."""
+        return "".join(element.text for element in self.within(("t",)))
 
 
 NONE: Final = Element("", {})
@@ -88,10 +101,10 @@ def cells_of(row: Element) -> Iterator[Element]:
 
 
 def tree_of(package: Package, part: str | None) -> Element:
-    """Return the outermost element of a part, which may lack.
+    """Return the root element of a part, or `NONE` if the package has no such part.
 
     Raises:
-        FileUnreadable: It is broken or too large.
+        FileUnreadable: The part is damaged or too large.
     """
     if part is None or part not in package:
         return NONE
@@ -101,6 +114,8 @@ def tree_of(package: Package, part: str | None) -> Element:
 
 
 class _Builder:
+    """Builds the element tree from the parser's events, and counts the elements against the limits."""
+
     def __init__(self) -> None:
         self.open = [Element("", {})]
         self._names = LocalNames()

@@ -23,17 +23,19 @@ _BETWEEN_NUMBERS: Final = re.compile(r"(?<=\d)\n(?=\d)")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WordCell:
-    """A cell as Word has it."""
+    """A table cell as Word stores it, before merged cells are combined."""
 
     text: str
     blocks: Sequence[Block]
     span: int
-    goes_on_down: bool  # it belongs to the one above
+    goes_on_down: bool  # The cell is merged with the one above it.
     goes_on_across: bool
 
 
 @dataclass(slots=True)
 class _Area:
+    """The rectangle that one cell or one merged cell covers."""
+
     row: int
     column: int
     end: int
@@ -43,7 +45,7 @@ class _Area:
 
 
 class Grid:
-    """A table, row by row."""
+    """Builds a table from Word's cells, one row at a time."""
 
     def __init__(self, widths: Sequence[int]) -> None:
         self.width, self._widths = 0, widths
@@ -55,7 +57,7 @@ class Grid:
         self._merged = 1  # rows from the top that merged cells hold together
 
     def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
-        """Add a row that begins some columns in."""
+        """Add a row whose first `before` columns are empty."""
         if before + sum(cell.span for cell in cells) > MOST_COLUMNS:
             raise too_long()
         row, index, areas, left = [""] * before, len(self._rows), dict[int, _Area](), None
@@ -84,7 +86,7 @@ class Grid:
             raise too_long()
         if not any(is_exact or area.blocks for area in self._areas):
             return NOTHING
-        rows = [[*self._rows[at], *[""] * (self.width - len(self._rows[at]))] for at in self._filled]
+        rows = [[*self._rows[index], *[""] * (self.width - len(self._rows[index]))] for index in self._filled]
         guessed = self._merged if self._merged <= _MOST_HEADER_ROWS else 1
         headers = self._marked if 0 < self._marked < len(rows) else max(0, min(guessed, len(rows) - 1))
         top = (block for area in self._areas if not area.row for block in area.blocks)
@@ -94,22 +96,26 @@ class Grid:
         return Passage(shape=Shape.TABLE, cells=rows, lines=list(map(line_of, rows)), header_rows=headers, form=form)
 
     def _table(self, header_rows: int, *, is_exact: bool) -> Table:
-        slivers = {at for at, width in enumerate(self._widths) if 0 < width < NARROWEST_COLUMN}
+        """Build the table. Unless `is_exact`, drop very narrow columns and those in which no cell begins."""
+        slivers = {index for index, width in enumerate(self._widths) if 0 < width < NARROWEST_COLUMN}
         starts = {
-            next((at for at in range(one.column, one.end) if at not in slivers), one.column) for one in self._areas
+            next((index for index in range(area.column, area.end) if index not in slivers), area.column)
+            for area in self._areas
         }
-        number = [0, *accumulate(int(is_exact or at in starts) for at in range(self.width))]
-        widths = [0] * number[-1]
-        for at, width in enumerate(self._widths[: self.width]):
-            widths[max(0, number[at + 1] - 1)] += width
-        columns = [Column(id=f"c{at}", width=min(one // _TWIPS_PER_PIXEL, 9999)) for at, one in enumerate(widths, 1)]
+        new_index = [0, *accumulate(int(is_exact or index in starts) for index in range(self.width))]
+        widths = [0] * new_index[-1]
+        for index, width in enumerate(self._widths[: self.width]):
+            widths[max(0, new_index[index + 1] - 1)] += width
+        columns = [
+            Column(id=f"c{index}", width=min(twips // _TWIPS_PER_PIXEL, 9999)) for index, twips in enumerate(widths, 1)
+        ]
         cells = {
-            (one.row, number[one.column]): cell_of(
-                one.blocks, rowspan=one.height, colspan=number[one.end] - number[one.column]
+            (area.row, new_index[area.column]): cell_of(
+                area.blocks, rowspan=area.height, colspan=new_index[area.end] - new_index[area.column]
             )
-            for one in self._areas
+            for area in self._areas
         }
-        return fitted([f"r{at + 1}" for at in range(len(self._rows))], columns, cells, header_rows)
+        return fitted([f"r{index + 1}" for index in range(len(self._rows))], columns, cells, header_rows)
 
 
 def one_line(cell: str) -> str:

@@ -21,7 +21,11 @@ def links_of(package: Package, part: str) -> dict[str, str]:
     """Return the link targets of a part by their IDs."""
     folder, file = posixpath.split(part)
     related = tree_of(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
-    return {one.said("Id"): one.said("Target") for one in related if one.said("Type").endswith("/hyperlink")}
+    return {
+        relation.said("Id"): relation.said("Target")
+        for relation in related
+        if relation.said("Type").endswith("/hyperlink")
+    }
 
 
 def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
@@ -30,21 +34,21 @@ def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tup
     for name in ("footnote", "endnote", "comment"):
         part = parts.get(f"{name}s")
         links = links_of(package, part) if part else {}
-        for one in tree_of(package, part).parts:
+        for aside in tree_of(package, part).parts:
             runs, gathered = Runs(styles, {}, links), Gathered()
-            for paragraph in one.within(("p",)):
+            for paragraph in aside.within(("p",)):
                 runs.gather(paragraph, {}, gathered)
                 gathered.pieces.append(Piece(" "))
             text = flat_text(joined(gathered.pieces))
             targets = dict.fromkeys(piece.link for piece in gathered.pieces)
             text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
-            odd = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
-            yield (f"{name}Reference", one.said("id")), (text, odd)
+            notes = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
+            yield (f"{name}Reference", aside.said("id")), (text, notes)
 
 
 def page_headers(package: Package, main: str) -> str:
     """Return the texts of the headers and footers that have more than a page number."""
     related = related_parts(package, main, optional=True).values()
     parts = sorted({name for kind, name in related if kind in {"header", "footer"}}, reverse=True)
-    texts = dict.fromkeys(one.words() for part in parts for one in tree_of(package, part).within(("p",)))
+    texts = dict.fromkeys(paragraph.words() for part in parts for paragraph in tree_of(package, part).within(("p",)))
     return " · ".join(text for text in texts if any(map(str.isalpha, _PAGE_WORDS.sub("", text))))

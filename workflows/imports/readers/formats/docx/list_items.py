@@ -1,4 +1,4 @@
-"""Makes imported list items show the labels that Word showed, and count on when people add an item."""
+"""Makes imported list items show the labels that Word showed, and renumber when an item is added."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ def counted(labelled: Sequence[Labelled]) -> list[Block]:
     blocks = [block for block, _label in labelled]
     if all(block.kind is not BlockKind.NUMBERED for block in blocks):
         return blocks
-    wanted, unaided = list_items(blocks), list_items(replace(block, start=None) for block in blocks)
+    in_word, automatic = list_items(blocks), list_items(replace(block, start=None) for block in blocks)
     previous: tuple[int, ...] = ()
     for index, (block, label) in enumerate(labelled):
-        if not wanted[index].numbers:
+        if not in_word[index].numbers:
             continue
-        number, restarts = wanted[index].numbers[-1], unaided[index].numbers[-1] == 1
+        number, restarts = in_word[index].numbers[-1], automatic[index].numbers[-1] == 1
         follows = previous[block.level : block.level + 1] == (number - 1,)
-        own, pattern = f"%{block.level + 1}", block.pattern
-        if wanted[index].label != label:  # its upper levels are headings, or are outside this chapter
-            pattern = own.join(label.rsplit(format_number(number, block.number_format), 1))
+        placeholder, pattern = f"%{block.level + 1}", block.pattern
+        if in_word[index].label != label:  # its upper levels are headings, or are outside this chapter
+            pattern = placeholder.join(label.rsplit(format_number(number, block.number_format), 1))
         blocks[index] = replace(
             block,
             start=None if follows or (restarts and number == 1) else number,
             continues=follows and restarts,
-            pattern="" if pattern == f"{own}." else pattern,
+            pattern="" if pattern == f"{placeholder}." else pattern,
         )
-        previous = wanted[index].numbers
+        previous = in_word[index].numbers
     return blocks

@@ -1,4 +1,4 @@
-"""The numbers that Word puts before paragraphs: they stand in no text, and are counted here as Word counts them."""
+"""Calculates the automatic numbers of paragraphs as Word does, because the document's text omits them."""
 
 from __future__ import annotations
 
@@ -53,78 +53,108 @@ class Nesting:
             self._open.clear()
             return Block()
         left = next((n for one in (indent, item.indent) if (n := one.number("left") or one.number("start"))), 0)
-        self._open = [one for one in self._open if one[1] + _INDENT_STEP < left]
+        self._open = [parent for parent in self._open if parent[1] + _INDENT_STEP < left]
         form, level = item.form, item.form.level
-        if self._by_indent and any(one[0] != item.list_id for one in self._open):
+        if self._by_indent and any(parent[0] != item.list_id for parent in self._open):
             level = max(level, min(self._open[-1][2] + 1, LEVELS - 1))
         self._open = [*self._open[-LEVELS:], (item.list_id, left, level)]
-        pattern = re.sub("%([1-9])", lambda n: f"%{min(int(n[1]) + level - form.level, level + 1)}", form.pattern)
+        pattern = re.sub(
+            "%([1-9])", lambda match: f"%{min(int(match[1]) + level - form.level, level + 1)}", form.pattern
+        )
         return replace(form, level=level, pattern="" if pattern == BULLETS[level % 2] else pattern)
 
 
 class Numbering:
-    """The lists of one document, while its paragraphs are read in their order."""
+    """Tracks the counters of a document's lists. The paragraphs must be passed in document order."""
 
     def __init__(self, part: Element, styles: Styles) -> None:
         self._styles = styles
-        self._kinds = {one.said("abstractNumId"): one for one in part.parts if one.name == "abstractNum"}
-        self._lists = {one.said("numId"): one for one in part.parts if one.name == "num"}
+        self._kinds = {
+            element.said("abstractNumId"): element for element in part.parts if element.name == "abstractNum"
+        }
+        self._lists = {element.said("numId"): element for element in part.parts if element.name == "num"}
         self._levels: dict[str, tuple[str, dict[int | None, Element]]] = {}
-        self._counts: dict[str, dict[int, int]] = {}  # lists of one kind count on
+        self._counts: dict[str, dict[int, int]] = {}  # Lists with the same definition share their counters.
         self._restarts: dict[tuple[str, int | None], int] = {}
 
-    def next_item(self, own: Element, style: str) -> Item | None:
-        """Count a paragraph by its `numPr` and its style; returns None if it is in no list."""
+    def next_item(self, properties: Element, style: str) -> Item | None:
+        """Count a paragraph by its `numPr` and its style. Return its list item, or None if it is in no list."""
         inherited = self._styles[style].paragraph.get("numPr", NONE)
-        key = (own["numId"] or inherited["numId"]).said()
-        if key not in self._lists:
+        list_id = (properties["numId"] or inherited["numId"]).said()
+        if list_id not in self._lists:
             return None
-        kind, levels = self._levels_of(key)
-        of_style = (at for at, one in levels.items() if style and one["pStyle"].said() == style)
-        depth = own["ilvl"].number() if own["ilvl"] else next(of_style, inherited["ilvl"].number() or 0)
+        definition_id, levels = self._levels_of(list_id)
+        style_depths = (index for index, element in levels.items() if style and element["pStyle"].said() == style)
+        depth = (
+            properties["ilvl"].number() if properties["ilvl"] else next(style_depths, inherited["ilvl"].number() or 0)
+        )
         if depth is None or depth not in levels:
             return None
-        before = self._counts.get(kind, {}).items()
-        counts = self._counts[kind] = {
-            at: n for at, n in before if depth >= _restarting_levels(levels.get(at, NONE), at)
+        before = self._counts.get(definition_id, {}).items()
+        counts = self._counts[definition_id] = {
+            index: count for index, count in before if depth >= _restarting_levels(levels.get(index, NONE), index)
         }
-        for at in range(depth):
-            counts.setdefault(at, _start(levels.get(at, NONE)))
+        for index in range(depth):
+            counts.setdefault(index, _start(levels.get(index, NONE)))
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
-        counts[depth] = self._restarts.pop((key, depth), following)
+        counts[depth] = self._restarts.pop((list_id, depth), following)
         level = levels[depth]
         pattern, indent = tidy(level["lvlText"].said()[:MAX_PATTERN]), level["pPr"]["ind"]
         if level["numFmt"].said() == "bullet":
-            sign = in_font(level["lvlText"].said()[:1], level["rPr"]["rFonts"])
+            bullet = in_font(level["lvlText"].said()[:1], level["rPr"]["rFonts"])
             return Item(
-                "", Block(kind=BlockKind.BULLET, level=depth, pattern=sign * (sign in _KEPT_BULLETS)), key, indent
+                "",
+                Block(kind=BlockKind.BULLET, level=depth, pattern=bullet * (bullet in _KEPT_BULLETS)),
+                list_id,
+                indent,
             )
 
-        def way(at: int) -> str:
-            name = next((one.said() for one in levels.get(at, NONE).within(("numFmt",))), "")
+        def format_at(at: int) -> str:
+            name = next((element.said() for element in levels.get(at, NONE).within(("numFmt",))), "")
             return "decimal" if level["isLgl"].is_on and name != "thaiNumbers" else name
 
-        label = tidy(re.sub("%([1-9])", lambda n: _spelt(counts.get(int(n[1]) - 1, 1), way(int(n[1]) - 1)), pattern))
+        label = tidy(
+            re.sub(
+                "%([1-9])",
+                lambda match: _spelt(counts.get(int(match[1]) - 1, 1), format_at(int(match[1]) - 1)),
+                pattern,
+            )
+        )
         form = Block(
-            kind=BlockKind.NUMBERED, level=depth, pattern=pattern, start=counts[depth],
-            number_format=_FORMATS.get(way(depth), NumberFormat.DECIMAL),
-        )  # fmt: skip
+            kind=BlockKind.NUMBERED,
+            level=depth,
+            pattern=pattern,
+            start=counts[depth],
+            number_format=_FORMATS.get(format_at(depth), NumberFormat.DECIMAL),
+        )
         fits = counts[depth] <= _LARGEST_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
-        return Item(label, form if fits else Block(), key, indent, way(depth) not in _KEPT_FORMATS) if label else None
+        return (
+            Item(label, form if fits else Block(), list_id, indent, format_at(depth) not in _KEPT_FORMATS)
+            if label
+            else None
+        )
 
-    def _levels_of(self, key: str) -> tuple[str, dict[int | None, Element]]:
-        if key not in self._levels:
-            kind = self._lists[key]["abstractNumId"].said()
-            if linked := self._kinds.get(kind, NONE)["numStyleLink"].said():
+    def _levels_of(self, list_id: str) -> tuple[str, dict[int | None, Element]]:
+        """Return the id of a list's definition, and its levels by depth with the list's overrides applied."""
+        if list_id not in self._levels:
+            definition_id = self._lists[list_id]["abstractNumId"].said()
+            if linked := self._kinds.get(definition_id, NONE)["numStyleLink"].said():
                 other = self._styles[linked].paragraph.get("numPr", NONE)["numId"].said()
-                kind = self._lists.get(other, NONE)["abstractNumId"].said()
-            levels = {one.number("ilvl"): one for one in self._kinds.get(kind, NONE).parts if one.name == "lvl"}
-            for own in self._lists[key].within(("lvlOverride",)):
-                levels |= {own.number("ilvl"): own["lvl"]} if own["lvl"] else {}
-                if (start := own["startOverride"].number()) is not None:
-                    self._restarts[key, own.number("ilvl")] = start
-            self._levels[key] = kind, {at: one for at, one in levels.items() if at in range(LEVELS)}
-        return self._levels[key]
+                definition_id = self._lists.get(other, NONE)["abstractNumId"].said()
+            levels = {
+                level.number("ilvl"): level
+                for level in self._kinds.get(definition_id, NONE).parts
+                if level.name == "lvl"
+            }
+            for override in self._lists[list_id].within(("lvlOverride",)):
+                levels |= {override.number("ilvl"): override["lvl"]} if override["lvl"] else {}
+                if (start := override["startOverride"].number()) is not None:
+                    self._restarts[list_id, override.number("ilvl")] = start
+            self._levels[list_id] = (
+                definition_id,
+                {depth: level for depth, level in levels.items() if depth in range(LEVELS)},
+            )
+        return self._levels[list_id]
 
 
 def _restarting_levels(level: Element, depth: int) -> int:
@@ -138,7 +168,7 @@ def _start(level: Element) -> int:
     return 1 if start is None else start
 
 
-def _spelt(number: int, way: str) -> str:
-    if way in {"none", "decimalZero"}:
-        return "" if way == "none" else f"{number:02}"
-    return format_number(number, _FORMATS.get(way, NumberFormat.DECIMAL))
+def _spelt(number: int, format_name: str) -> str:
+    if format_name in {"none", "decimalZero"}:
+        return "" if format_name == "none" else f"{number:02}"
+    return format_number(number, _FORMATS.get(format_name, NumberFormat.DECIMAL))

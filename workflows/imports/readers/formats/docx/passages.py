@@ -1,4 +1,4 @@
-"""What is read from a document: its passages in their order, and notes on what is odd or was left out."""
+"""The result of reading a document, which is its passages in order and notes on problems and omissions."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from workflows.core.files.reencoding import EncodedImage
 
 MOST_PARAGRAPHS: Final = 20_000
-"""With the rows of tables."""
+"""Each table row counts as a paragraph."""
 MOST_CELLS: Final = 200_000
 MOST_HEADINGS: Final = 2_000
 MOST_IMAGES: Final = 200
@@ -31,39 +31,39 @@ _LOWERED: Final = str.maketrans(_PLAIN, "₀₁₂₃₄₅₆₇₈₉₀₁₂
 
 
 class Shape(StrEnum):
-    """What a passage is."""
+    """The kind of a passage."""
 
     HEADING = "heading"
     PARAGRAPH = "paragraph"
-    ITEM = "item"  # of a list that Word keeps
+    ITEM = "item"  # an item of an automatic list
     TABLE = "table"
 
 
 class Odd(StrEnum):
-    """What a note is about."""
+    """The kind of problem or omission that a note reports."""
 
     CHART = "chart"  # kept as a table of its data
-    COMMENT = "comment"  # in the margin
+    COMMENT = "comment"  # a comment in the margin
     CONTENTS = "contents"  # a table of contents; `text` is its last line
     DIAGRAM = "diagram"  # SmartArt, kept as a list of its texts
     EMBEDDED = "embedded"  # another file that Word shows in this place
-    FOOTNOTE = "footnote"  # its text is missing
+    FOOTNOTE = "footnote"  # a footnote whose text is missing
     FORMULA = "formula"  # kept as a line of text
     HIDDEN_TEXT = "hidden_text"
     IMAGE_FORMAT = "image_format"
     IMAGE_QUOTA = "image_quota"  # the plan accepts no more images
     LARGE_IMAGE = "large_image"
     LEVEL_SKIPPED = "level_skipped"  # a heading two or more levels below the one before
-    LINK = "link"  # to something other than a web page or an email address
-    NUMBER_FORMAT = "number_format"  # a list that counts in words or other signs gets digits
-    PAGE_HEADER = "page_header"  # or footer
+    LINK = "link"  # a link to something other than a web page or an email address
+    NUMBER_FORMAT = "number_format"  # a list that is numbered with words or other characters gets digits
+    PAGE_HEADER = "page_header"  # a page header or footer
     PAGE_MARK = "page_mark"  # a typed page number or catchword
     PERSONAL_DATA = "personal_data"  # a telephone or ID number, which stays in the text
-    PICTURE = "picture"  # also a chart or a shape
+    PICTURE = "picture"  # a picture, chart or shape that was not imported
     PRINTED = "printed"  # a part of the plan book that is made from the plan's data; `text` is its heading
     STRUCK = "struck"  # text with a line through it
-    SYMBOL = "symbol"  # a sign of a font of pictures
-    TABLE_AS_TEXT = "table_as_text"  # it is inside another table, or too large
+    SYMBOL = "symbol"  # an unknown character of a symbol font
+    TABLE_AS_TEXT = "table_as_text"  # a table that is nested or too large was converted to text
     TABS = "tabs"  # columns made with tabs become spaces; `text` is their first line
     TEXT_BOX = "text_box"  # its text was read, after the paragraph that holds it
     TOTAL_MISMATCH = "total_mismatch"
@@ -72,14 +72,22 @@ class Odd(StrEnum):
 
 LOST_PICTURES: Final = frozenset({Odd.PICTURE, Odd.IMAGE_FORMAT, Odd.IMAGE_QUOTA, Odd.LARGE_IMAGE})
 LOSSES: Final = LOST_PICTURES | {
-    Odd.CHART, Odd.COMMENT, Odd.DIAGRAM, Odd.EMBEDDED, Odd.FOOTNOTE, Odd.FORMULA, Odd.HIDDEN_TEXT, Odd.LINK,
-    Odd.STRUCK, Odd.SYMBOL,
-}  # fmt: skip
-"""The notes on something that the document says and its passages do not."""
+    Odd.CHART,
+    Odd.COMMENT,
+    Odd.DIAGRAM,
+    Odd.EMBEDDED,
+    Odd.FOOTNOTE,
+    Odd.FORMULA,
+    Odd.HIDDEN_TEXT,
+    Odd.LINK,
+    Odd.STRUCK,
+    Odd.SYMBOL,
+}
+"""The codes that report content of the document which is missing from its passages."""
 
 
 class Piece(NamedTuple):
-    """Text that looks the same throughout, or a footnote."""
+    """A piece of text with uniform formatting, or a footnote."""
 
     text: str
     bold: bool = False
@@ -92,37 +100,41 @@ class Piece(NamedTuple):
 
 
 def flat_text(pieces: Iterable[Piece | Run]) -> str:
-    """Return plain text in which superscripts and subscripts can still be told apart: m², x^(a)."""
-    return "".join([_shifted(one) if one.superscript or one.subscript else one.text for one in pieces])
+    """Return plain text in which superscripts and subscripts remain recognisable, as in m² and x^(a)."""
+    return "".join([_shifted(piece) if piece.superscript or piece.subscript else piece.text for piece in pieces])
 
 
 def _shifted(piece: Piece | Run) -> str:
-    signs, mark = (_RAISED, "^") if piece.superscript else (_LOWERED, "_")
-    return re.sub(r"\S+", lambda w: f"{mark}({w[0]})" if w[0].strip(_PLAIN) else w[0].translate(signs), piece.text)
+    translation, mark = (_RAISED, "^") if piece.superscript else (_LOWERED, "_")
+    return re.sub(
+        r"\S+",
+        lambda word: f"{mark}({word[0]})" if word[0].strip(_PLAIN) else word[0].translate(translation),
+        piece.text,
+    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Passage:
-    """A paragraph or a table; texts are mended, and otherwise as typed."""
+    """A paragraph or a table. Its text is as typed, except that Thai characters are normalised."""
 
     shape: Shape
     pieces: Sequence[Piece] = ()
-    level: int = 0  # of a heading, from 1
+    level: int = 0  # the level of a heading, from 1
     label: str = ""  # the number that Word puts before an item; a heading has it in its text
-    cells: Sequence[Sequence[str]] = ()  # of merged cells the first has the text
+    cells: Sequence[Sequence[str]] = ()  # Only the first of several merged cells has the text.
     lines: Sequence[str] = ()  # the rows as text
     header_rows: int = 0
-    mark: str = ""  # by which the plan book knows it (`bookmarks.py`)
+    mark: str = ""  # identifies the passage in a plan book (see `bookmarks.py`)
     form: Block = _PARAGRAPH  # its alignment and numbering, or its table, as a block without runs
     attached: Sequence[Block] = ()  # the figures and section breaks up to the next passage
 
     @property
     def text(self) -> str:
-        """What a paragraph says."""
+        """The plain text of a paragraph."""
         return flat_text(self.pieces)
 
     def blocks(self) -> Iterator[tuple[Block, str]]:
-        """Yield its block and the attached ones, each with its label in Word."""
+        """Yield the passage's block and the attached blocks, each with its label in Word."""
         runs = tuple(Run(**piece._asdict()) for piece in self.pieces)
         if self.form.table:
             yield self.form, ""
@@ -142,22 +154,24 @@ NOTHING: Final = Passage(shape=Shape.PARAGRAPH)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Note:
-    """One thing that is odd, in or before the passage `block`, counted from 1."""
+    """A problem or omission in or before the passage number `block`, counted from 1."""
 
     code: Odd
     block: int
     text: str = ""
-    table: int | None = None  # of a total: which of the tables, and its row, both from 1
+    table: int | None = None  # `table` and `row` locate a wrong total, and both count from 1
     row: int | None = None
-    difference: int | None = None  # written less computed, in satang; `text` has it as the table counts
-    column: int | None = None  # of personal data in a table, from 1, with its heading and the number of cells
+    # the stated total minus the sum, in satang; `text` has it in the table's unit
+    difference: int | None = None
+    # the column with personal data, from 1; `heading` and `count` (of cells) describe it
+    column: int | None = None
     heading: str = ""
     count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Text:
-    """All that was read from a document."""
+    """The passages, notes and images that were read from a document."""
 
     passages: Sequence[Passage]
     notes: Sequence[Note]
@@ -166,29 +180,29 @@ class Text:
 
     @property
     def is_book(self) -> bool:
-        """Whether it has chapters that the product has printed."""
-        return any(one.mark for one in self.passages)
+        """Whether the document has chapters of a plan book that Saanphaen generated."""
+        return any(passage.mark for passage in self.passages)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Seen:
-    """A passage as Word has it, before headings and contents are told from the rest."""
+    """A passage with its layout in Word, before headings and tables of contents are identified."""
 
     passage: Passage
-    size: int = 0  # of most of its letters, in half points
+    size: int = 0  # the font size of most of its text, in half points
     is_centred: bool = False
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
-    ends_in_tab: bool = False  # a tab or several spaces stand before its last word or range, as before a page
-    inner_tabs: int = 0  # between its words, apart from those after a typed list label
-    is_pushed_right: bool = False  # by tabs, blanks or a deep indent
+    ends_in_tab: bool = False  # a tab or several spaces precede the last word, as before a page number
+    inner_tabs: int = 0  # the number of tabs between words, except those after a typed list label
+    is_pushed_right: bool = False  # moved right by tabs, spaces or a deep indent
     has_page_break: bool = False
     follows_gap: bool = False  # an empty paragraph or a figure is before it
     odd: Sequence[tuple[Odd, str]] = ()
 
 
 def too_long() -> FileUnreadable:
-    """Return the refusal of what is larger than any plan."""
+    """Return the error for a document that exceeds the size limits."""
     return FileUnreadable(
         f"Expected a document of at most {MOST_PARAGRAPHS} paragraphs and rows, {MOST_CELLS} cells,"
         f" {MOST_HEADINGS} headings and {LARGEST // 1_000_000} MB, but it is larger.",

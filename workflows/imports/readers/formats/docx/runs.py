@@ -1,4 +1,7 @@
-"""The text of a paragraph as it reads once all changes are accepted: of fields their result, in whole words."""
+"""Reads the text of a paragraph, with tracked changes accepted and fields replaced by their results.
+
+A run is Word's term for a stretch of text with uniform formatting.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +24,7 @@ from workflows.imports.readers.formats.formatting import Font
 GONE: Final = ("del", "moveFrom")
 COME: Final = ("ins", "moveTo")
 _SIGNS: Final = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+# Thai vowels and tone marks that belong to the preceding letter.
 _OF_THE_LETTER_BEFORE: Final = re.compile("[\u0e30-\u0e3a\u0e47-\u0e4e]*")
 _GAP: Final = re.compile(r"[^\S\n]+")
 _HYPERLINK: Final = re.compile(r'HYPERLINK +(?:"([^"]+)"|([^\\" ]+))(?: +\\l +"([^"]+)")?', re.IGNORECASE)
@@ -28,16 +32,16 @@ _LONGEST_INSTRUCTION: Final = 4_000
 _MOST_IN_NOTES: Final = 2_000_000
 
 Aside = tuple[str, Sequence[tuple[Odd, str]]]
-"""The text of a footnote or comment, and what it has lost."""
+"""The text of a footnote or comment, and notes on what could not be read in it."""
 
 
 @dataclass(slots=True)
 class Gathered:
-    """What the runs of a paragraph hold."""
+    """The text, drawings and notes that were collected from the runs of a paragraph."""
 
     pieces: list[Piece] = field(default_factory=list)
     runs: list[tuple[str, Settings]] = field(default_factory=list)  # including hidden and struck-out ones
-    sizes: Counter[int] = field(default_factory=Counter)  # letters by their size
+    sizes: Counter[int] = field(default_factory=Counter)  # the number of characters in each font size
     odd: list[tuple[Odd, str]] = field(default_factory=list)
     drawings: list[tuple[Element, bool]] = field(default_factory=list)  # each with whether it precedes all text
     has_page_break: bool = False
@@ -46,21 +50,21 @@ class Gathered:
 
 
 class Runs:
-    """Reads the paragraphs of one flow of text in their order: a field may go on through many."""
+    """Reads the paragraphs of one text flow in order, because a field can span many paragraphs."""
 
     def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
-        """`asides` has the texts of footnotes and comments, by the name and id of what refers to them."""
+        """Create a reader. `asides` holds footnotes and comments by the name and id of their references."""
         self._styles, self._asides, self._links = styles, asides, links
         self._note_signs = 0
-        self._field_link = (0, "")  # how many fields are open while it applies, and its target
-        self._form_field: int | None = None  # which field has its value from its form data
-        self._fields: list[str] = []  # the instructions of those that are open
-        self._unsaid: list[int] = []  # which of them have not come to their result
-        self._contents: int | None = None  # which is a table of contents
-        self._marks: dict[str, str] = {}  # by the ids of bookmarks that have begun
+        self._field_link = (0, "")  # the nesting depth and the target of the open hyperlink field
+        self._form_field: int | None = None  # the index of the field whose value comes from its form data
+        self._fields: list[str] = []  # the instructions of the open fields
+        self._unsaid: list[int] = []  # the indexes of the open fields whose result has not begun
+        self._contents: int | None = None  # the index of the field that is a table of contents
+        self._marks: dict[str, str] = {}  # the marks of the open bookmarks, by id
 
     def gather(self, element: Element, looks: Settings, into: Gathered, link: str = "") -> None:
-        """Add what a paragraph, or anything in it, says."""
+        """Add the content of a paragraph, or of an element inside it, to `content`."""
         for part in element.shown():
             if part.name in GONE or part.name in COME:
                 into.odd.append((Odd.TRACKED, ""))
@@ -68,7 +72,8 @@ class Runs:
                 self._run(part, looks, into, link)
             elif part.name == "bookmarkStart":
                 self._marks[part.said("id")] = mark_in(part.said("name"))
-            elif part.name == "bookmarkEnd":  # paragraphs that are typed before a heading take its start with them
+            # Use the end, because text typed before a heading moves the start.
+            elif part.name == "bookmarkEnd":
                 mark = self._marks.pop(part.said("id"), "")
                 into.mark = mark if mark and into.pieces else into.mark
             elif part.name in {"oMath", "oMathPara"}:
@@ -80,9 +85,9 @@ class Runs:
                 into.is_contents |= part.name == "fldSimple" and _is_contents(part.said("instr"))
                 self.gather(part, looks, into, self._target(part) or link)
 
-    def _count(self, signs: int) -> None:
-        """Many references to one long note would multiply its text."""
-        self._note_signs += signs
+    def _count(self, length: int) -> None:
+        """Enforce the limit on footnote text, because many references to one long note would multiply it."""
+        self._note_signs += length
         if self._note_signs > _MOST_IN_NOTES:
             raise too_long()
 
@@ -91,46 +96,56 @@ class Runs:
             return "#".join(filter(None, (target, part.said("anchor"))))
         return _link_in(part.said("instr").lstrip())
 
-    def _run(self, run: Element, looks: Settings, into: Gathered, link: str) -> None:
-        if own := run["rPr"]:
-            looks = looks | (self._styles[own["rStyle"].said()].run if own["rStyle"] else {}) | settings(own)
+    def _run(self, run: Element, formatting: Settings, content: Gathered, link: str) -> None:
+        if properties := run["rPr"]:
+            formatting = (
+                formatting
+                | (self._styles[properties["rStyle"].said()].run if properties["rStyle"] else {})
+                | settings(properties)
+            )
         for part in run.parts:
             if part.name in {"fldChar", "instrText"} or (part.name == "sym" and self._unsaid):
-                text = self._field(part, into)
+                text = self._field(part, content)
             elif self._unsaid or self._form_field is not None or part.name == "rPr":
                 continue
             elif part.text:
-                text = in_font(part.text, looks.get("rFonts", NONE), is_thai=_is(looks, "cs"))
+                text = in_font(part.text, formatting.get("rFonts", NONE), is_thai=_is(formatting, "cs"))
             else:
-                into.has_page_break |= part.name == "lastRenderedPageBreak" or part.said("type") == "page"
-                text = _SIGNS.get(part.name) or self._other(part, looks, into)
-            self._add(text, looks, into, link or self._field_link[1])
+                content.has_page_break |= part.name == "lastRenderedPageBreak" or part.said("type") == "page"
+                text = _SIGNS.get(part.name) or self._other(part, formatting, content)
+            self._add(text, formatting, content, link or self._field_link[1])
             if part.name.endswith("noteReference") and part.said("customMarkFollows") in {"1", "true"}:
                 break
 
-    def _add(self, text: str, looks: Settings, into: Gathered, link: str) -> None:
+    def _add(self, text: str, formatting: Settings, content: Gathered, link: str) -> None:
+        """Add formatted text to `content`. Hidden or struck-out text becomes a note instead of a piece."""
         if UNKNOWN in text:
-            into.odd.append((Odd.SYMBOL, ""))
+            content.odd.append((Odd.SYMBOL, ""))
         if not (text := text.replace(UNKNOWN, "")):
             return
-        into.runs.append((text, looks))
-        into.is_contents |= self._contents is not None
-        if code := _removed(looks):
-            into.odd += [(code, text)] if text.strip() else []
+        content.runs.append((text, formatting))
+        content.is_contents |= self._contents is not None
+        if code := _removed(formatting):
+            content.odd += [(code, text)] if text.strip() else []
             return
-        is_underlined = not link and "u" in looks and looks["u"].said() not in {"none", ""}
+        is_underlined = not link and "u" in formatting and formatting["u"].said() not in {"none", ""}
         if link and not is_safe_link(link := link.strip().replace(" ", "%20")):
-            into.odd.append((Odd.LINK, link))
+            content.odd.append((Odd.LINK, link))
             link = ""
-        shift = looks["vertAlign"].said() if "vertAlign" in looks else ""
-        bold, italic = _is(looks, "b", "bCs"), _is(looks, "i", "iCs")
-        into.pieces.append(Piece(text, bold, italic, is_underlined, shift == "superscript", shift == "subscript", link))
-        into.sizes[max(looks.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
+        shift = formatting["vertAlign"].said() if "vertAlign" in formatting else ""
+        bold, italic = _is(formatting, "b", "bCs"), _is(formatting, "i", "iCs")
+        content.pieces.append(
+            Piece(text, bold, italic, is_underlined, shift == "superscript", shift == "subscript", link)
+        )
+        content.sizes[max(formatting.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
 
-    def _field(self, part: Element, into: Gathered) -> str:
-        """Follow the steps of a field; returns the value of a form field, or of one that stores no result."""
+    def _field(self, part: Element, content: Gathered) -> str:
+        """Track the start, instruction and end of a field.
+
+        Return the value of a form field or of a field that stores no result, and otherwise an empty string.
+        """
         step, last = part.said("fldCharType"), len(self._fields) - 1
-        text = _without_result(self._fields[last], into) if step == "end" and self._unsaid == [last] else ""
+        text = _without_result(self._fields[last], content) if step == "end" and self._unsaid == [last] else ""
         if step == "begin":
             self._fields.append("")
             self._unsaid.append(last + 1)
@@ -154,73 +169,80 @@ class Runs:
                 self._field_link = last + 1, link
         return text
 
-    def _other(self, part: Element, looks: Settings, into: Gathered) -> str:
-        """Collect what is no plain text; returns the sign that stands for it, if any."""
-        if sign := part if part.name == "sym" else part["Choice"]["symEx"]:
-            return symbol(sign)
+    def _other(self, part: Element, formatting: Settings, content: Gathered) -> str:
+        """Collect a symbol, note reference or drawing, and return the text that represents it, if any."""
+        if symbol_element := part if part.name == "sym" else part["Choice"]["symEx"]:
+            return symbol(symbol_element)
         if part.name.endswith("Reference"):
-            text, odd = self._asides.get((part.name, part.said("id")), ("", ()))
-            if part.name == "commentReference" or not text or _removed(looks):
-                into.odd.append((Odd.COMMENT if part.name == "commentReference" else Odd.FOOTNOTE, text))
+            text, notes = self._asides.get((part.name, part.said("id")), ("", ()))
+            if part.name == "commentReference" or not text or _removed(formatting):
+                content.odd.append((Odd.COMMENT if part.name == "commentReference" else Odd.FOOTNOTE, text))
             else:
-                into.pieces.append(Piece("", footnote=text))
-                into.odd += odd
-                self._count(len(text) + len(odd))
+                content.pieces.append(Piece("", footnote=text))
+                content.odd += notes
+                self._count(len(text) + len(notes))
         elif part.name in {"drawing", "pict", "object", "AlternateContent"}:
-            if _is(looks, "vanish"):
-                into.odd.append((Odd.PICTURE, ""))
+            if _is(formatting, "vanish"):
+                content.odd.append((Odd.PICTURE, ""))
             else:
-                into.drawings.append((part, not into.sizes.total()))
+                content.drawings.append((part, not content.sizes.total()))
         return part["rubyBase"].words()
 
 
 def joined(pieces: Sequence[Piece]) -> list[Piece]:
-    """Return each look in one mended piece, with one blank for each gap; Word cuts runs anywhere, also in a letter."""
-    whole: list[Piece] = []
+    """Merge adjacent pieces with the same formatting, normalise their text and collapse their spaces.
+
+    Word can split a run anywhere, even between a Thai letter and its marks.
+    """
+    regrouped: list[Piece] = []
     for piece in pieces:
-        marks = _OF_THE_LETTER_BEFORE.match(piece.text) if whole and whole[-1].text else None
-        is_gap = marks and piece.text.isspace() and whole[-1][3:] == piece[3:]  # a blank shows neither bold nor italics
+        marks = _OF_THE_LETTER_BEFORE.match(piece.text) if regrouped and regrouped[-1].text else None
+        # A space shows no bold or italics.
+        is_gap = marks and piece.text.isspace() and regrouped[-1][3:] == piece[3:]
         cut = len(piece.text) if is_gap else marks.end() if marks else 0
-        whole += [whole[-1]._replace(text=piece.text[:cut])] if cut else []
-        whole += [piece._replace(text=piece.text[cut:])] if piece.text[cut:] or piece.footnote else []
-    found: list[Piece] = []
-    for look, same in groupby(whole, lambda one: one._replace(text="")):
-        text = _GAP.sub(" ", mended("".join(one.text for one in same)))
-        text = text.lstrip() if not found else text.lstrip(" ") if found[-1].text[-1:].isspace() else text
-        if text or look.footnote:
-            found.append(look._replace(text=text))
-    while found and found[-1].text.isspace():
-        found.pop()
-    return [*found[:-1], found[-1]._replace(text=found[-1].text.rstrip())] if found else []
+        regrouped += [regrouped[-1]._replace(text=piece.text[:cut])] if cut else []
+        regrouped += [piece._replace(text=piece.text[cut:])] if piece.text[cut:] or piece.footnote else []
+    merged: list[Piece] = []
+    for style, group in groupby(regrouped, lambda piece: piece._replace(text="")):
+        text = _GAP.sub(" ", mended("".join(piece.text for piece in group)))
+        text = text.lstrip() if not merged else text.lstrip(" ") if merged[-1].text[-1:].isspace() else text
+        if text or style.footnote:
+            merged.append(style._replace(text=text))
+    while merged and merged[-1].text.isspace():
+        merged.pop()
+    return [*merged[:-1], merged[-1]._replace(text=merged[-1].text.rstrip())] if merged else []
 
 
-def font_of(looks: Settings) -> Font:
+def font_of(formatting: Settings) -> Font:
     """Return the formatting of a run that affects how a table cell is read."""
     return Font(
-        is_struck=_is(looks, "strike", "dstrike"),
-        is_superscript=looks.get("vertAlign", NONE).said() == "superscript",
-        is_invisible=_is(looks, "vanish"),
+        is_struck=_is(formatting, "strike", "dstrike"),
+        is_superscript=formatting.get("vertAlign", NONE).said() == "superscript",
+        is_invisible=_is(formatting, "vanish"),
     )
 
 
-def _without_result(instruction: str, into: Gathered) -> str:
+def _without_result(instruction: str, content: Gathered) -> str:
+    """Return the text of a field that stores no result, and add a note if the field is an equation."""
     text = field_text(instruction[:_LONGEST_INSTRUCTION])
     if instruction.upper().split()[:1] == ["EQ"]:
-        into.odd.append((Odd.FORMULA, text))
+        content.odd.append((Odd.FORMULA, text))
     return text
 
 
-def _removed(looks: Settings) -> Odd | None:
-    return Odd.HIDDEN_TEXT if _is(looks, "vanish") else Odd.STRUCK if _is(looks, "strike", "dstrike") else None
+def _removed(formatting: Settings) -> Odd | None:
+    return (
+        Odd.HIDDEN_TEXT if _is(formatting, "vanish") else Odd.STRUCK if _is(formatting, "strike", "dstrike") else None
+    )
 
 
 def _link_in(instruction: str) -> str:
-    found = _HYPERLINK.match(instruction)
-    return "#".join(filter(None, found.groups())) if found else ""
+    match = _HYPERLINK.match(instruction)
+    return "#".join(filter(None, match.groups())) if match else ""
 
 
-def _is(looks: Settings, *names: str) -> bool:
-    return any(name in looks and looks[name].is_on for name in names)
+def _is(formatting: Settings, *names: str) -> bool:
+    return any(name in formatting and formatting[name].is_on for name in names)
 
 
 def _is_contents(instruction: str) -> bool:

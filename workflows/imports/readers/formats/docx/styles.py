@@ -1,4 +1,4 @@
-"""The styles of a document: what a paragraph or a run is, by itself or by the styles that it stands on."""
+"""Resolves the paragraph and run styles of a document, including the properties that they inherit."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _HEADING: Final = re.compile(r"(?:heading|หัวเรื่อง|หัว�
 _CONTENTS: Final = re.compile(r"(?:toc|contents|สารบัญ) ?(?:\d|heading)|table ?of ?figures|หัวเรื่องสารบัญ")
 
 Settings = dict[str, Element]
-"""By their names."""
+"""The property elements of a paragraph or a run, by name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,20 +26,22 @@ class Style:
 
     paragraph: Settings
     run: Settings
-    level: int = 0  # of the heading that its name makes it
+    level: int = 0  # the heading level that the style's name implies
     is_contents: bool = False
     name: str = ""
 
 
 class Styles:
-    """By their ids, which are in the language of the Word that wrote them; their names are English."""
+    """A document's styles by id. The ids depend on Word's language, but the names are English."""
 
     def __init__(self, part: Element) -> None:
-        self._styles = {one.said("styleId"): one for one in part.parts if one.name == "style"}
+        self._styles = {style.said("styleId"): style for style in part.parts if style.name == "style"}
         self._known: dict[str, Style] = {}
         self.usual_run = settings(part["docDefaults"]["rPrDefault"]["rPr"])
-        usual = (key for key, one in self._styles.items() if one.said("type") == "paragraph" and one.said("default"))
-        self.usual = next(usual, "")
+        default_ids = (
+            key for key, style in self._styles.items() if style.said("type") == "paragraph" and style.said("default")
+        )
+        self.usual = next(default_ids, "")
 
     def __getitem__(self, key: str) -> Style:
         if key not in self._known:
@@ -48,21 +50,28 @@ class Styles:
 
     def _made(self, key: str) -> Style:
         chain = [self._styles.get(key, NONE)]
-        while len(chain) < _LONGEST_CHAIN and (above := self._styles.get(chain[-1]["basedOn"].said())):
-            chain.append(above)
-        names = [canonical(one["name"].said() or key).lower() for one in chain]
-        level = next((int(found[1]) for name in names if (found := _HEADING.fullmatch(name))), 0)
+        while len(chain) < _LONGEST_CHAIN and (parent := self._styles.get(chain[-1]["basedOn"].said())):
+            chain.append(parent)
+        names = [canonical(style["name"].said() or key).lower() for style in chain]
+        level = next((int(match[1]) for name in names if (match := _HEADING.fullmatch(name))), 0)
         is_contents = _CONTENTS.fullmatch(names[0]) is not None
         numbering = Element("numPr", {})  # a style may name only its level and inherit the list
-        numbering.parts = [part for one in chain for part in one["pPr"]["numPr"].parts]
+        numbering.parts = [part for style in chain for part in style["pPr"]["numPr"].parts]
         paragraph = _inherited(chain, "pPr") | {"numPr": numbering}
         return Style(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
 
 
 def settings(element: Element) -> Settings:
-    """Return what the properties of a paragraph or a run say. A font for Thai text alone leaves the Latin font."""
-    return {one.name: one for one in element.parts if one.name != "rFonts" or any(map(one.said, _LATIN_FONTS))}
+    """Return the properties of a paragraph or a run by name.
+
+    A font that is set only for Thai text is left out, so that it does not override the Latin font.
+    """
+    return {
+        setting.name: setting
+        for setting in element.parts
+        if setting.name != "rFonts" or any(map(setting.said, _LATIN_FONTS))
+    }
 
 
 def _inherited(chain: Sequence[Element], name: str) -> Settings:
-    return {key: one for style in reversed(chain) for key, one in settings(style[name]).items()}
+    return {key: setting for style in reversed(chain) for key, setting in settings(style[name]).items()}

@@ -10,28 +10,48 @@ from workflows.imports.readers.formats.docx.elements import Element
 
 UNKNOWN: Final = "\uf000"
 _PRIVATE: Final = re.compile("[\uf000-\uf0ff]")
-_WINDOWS_CODES: Final = {sign: code for code in range(0x80, 0xA0) for sign in bytes([code]).decode("cp1252", "ignore")}
+_WINDOWS_CODES: Final = {
+    character: code for code in range(0x80, 0xA0) for character in bytes([code]).decode("cp1252", "ignore")
+}
 _ONE_BYTE: Final = re.compile(f"[{''.join(_WINDOWS_CODES)}!-\xff\uf000-\uf0ff]")
 
 
 def _table(*ranges: tuple[int, str]) -> dict[int, str]:
-    return {code: sign for first, signs in ((0x20, " "), *ranges) for code, sign in enumerate(signs, first)}
+    """Map codes to characters. Each range gives its first code and the characters from there on."""
+    return {
+        code: character
+        for first, characters in ((0x20, " "), *ranges)
+        for code, character in enumerate(characters, first)
+    }
 
 
 _FONTS: Final = {
     "symbol": _table(
-        (0x21, "!∀#∃%&∋()*+,−./0123456789:;<=>?≅"), (0x5B, "[∴]⊥_"), (0x7B, "{|}∼"),
-        (0xA1, "ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…"), (0xC4, "⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓◊⟨®©™∑"), (0xF1, "⟩∫"),
+        (0x21, "!∀#∃%&∋()*+,−./0123456789:;<=>?≅"),
+        (0x5B, "[∴]⊥_"),
+        (0x7B, "{|}∼"),
+        (0xA1, "ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…"),
+        (0xC4, "⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓◊⟨®©™∑"),
+        (0xF1, "⟩∫"),
         *zip(map(ord, ascii_letters), "αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ", strict=True),
     ),
     "wingdings": _table(
-        (0x28, "☎✆✉"), (0x45, "☜☞"), (0x4A, "☺"), (0x6C, "●○■☐☐☐☐◆◆◆❖◆☒"), (0x80, "⓪①②③④⑤⑥⑦⑧⑨⑩⓿❶❷❸❹❺❻❼❽❾❿"),
-        (0x9E, "·•▪○○○◉◎○▪☐"), (0xAB, "★"), (0xD8, "➢"), (0xDF, "←→↑↓↖↗↙↘←→↑↓"), (0xEF, "⇦⇨⇧⇩"), (0xFB, "✗✓☒☑"),
+        (0x28, "☎✆✉"),
+        (0x45, "☜☞"),
+        (0x4A, "☺"),
+        (0x6C, "●○■☐☐☐☐◆◆◆❖◆☒"),
+        (0x80, "⓪①②③④⑤⑥⑦⑧⑨⑩⓿❶❷❸❹❺❻❼❽❾❿"),
+        (0x9E, "·•▪○○○◉◎○▪☐"),
+        (0xAB, "★"),
+        (0xD8, "➢"),
+        (0xDF, "←→↑↓↖↗↙↘←→↑↓"),
+        (0xEF, "⇦⇨⇧⇩"),
+        (0xFB, "✗✓☒☑"),
     ),
     "wingdings 2": _table((0x2A, "☐"), (0x4F, "✗✓☒☑☒☒"), (0x69, "⓪①②③④⑤⑥⑦⑧⑨⑩"), (0x97, "•●○"), (0xA2, "■☐")),
     "wingdings 3": _table((0x21, "←→↑↓"), (0x70, "▲▼△▽◀▶")),
     "webdings": _table((0x33, "◀▶▲▼"), (0x61, "✓"), (0x63, "☐"), (0x72, "✗")),
-}  # fmt: skip
+}
 _FONTS.update(dict.fromkeys(("symbolmt", "symbol mt"), _FONTS["symbol"]))
 _FONTS.update({name: _table((0x33, "✓✔✕✖✗✘"), (0x6C, "●○■☐☐☐☐▲▼◆")) for name in ("monotype sorts", "zapfdingbats")})
 _FONTS.update({name: _table() for name in ("marlett", "mt extra", "ms outlook", "bookshelf symbol 7")})
@@ -41,12 +61,12 @@ _OPERATORS: Final = {"den": "/", "sup": "^", "sub": "_", "lim": "_"}
 
 def in_font(text: str, fonts: Element, *, is_thai: bool = False) -> str:
     """Return text as its font shows it, with `UNKNOWN` for each symbol that has no counterpart."""
-    signs = _FONTS.get((fonts.said("ascii") or fonts.said("hAnsi")).lower()) if fonts else None
-    if signs is None:
+    characters = _FONTS.get((fonts.said("ascii") or fonts.said("hAnsi")).lower()) if fonts else None
+    if characters is None:
         return _PRIVATE.sub(UNKNOWN, text)
-    has_thai_font = is_thai and fonts.said("cs").lower() not in _FONTS  # which also shows the run's digits
+    has_thai_font = is_thai and fonts.said("cs").lower() not in _FONTS  # That font also shows the run's digits.
     return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(
-        lambda found: signs.get(_WINDOWS_CODES.get(found[0], ord(found[0]) % 256), UNKNOWN), text
+        lambda match: characters.get(_WINDOWS_CODES.get(match[0], ord(match[0]) % 256), UNKNOWN), text
     )
 
 
@@ -61,16 +81,16 @@ def field_text(instruction: str) -> str:
     """Return what Word shows for the fields that store no result: symbols, buttons and old-style equations."""
     name, _blank, rest = " ".join(instruction.split()).partition(" ")
     if name.upper() == "SYMBOL":
-        found = _SYMBOL_FIELD.match(rest)
-        return _character(int(found[1], 16) if found[1] else int(found[2]), found[3] or "") if found else UNKNOWN
+        match = _SYMBOL_FIELD.match(rest)
+        return _character(int(match[1], 16) if match[1] else int(match[2]), match[3] or "") if match else UNKNOWN
     if name.upper() == "EQ":
         return re.sub(r"\\[fF] ?\(([^(),;]*)[,;]([^(),;]*)\)", r"(\1)/(\2)", rest)
     return rest.partition(" ")[2] if name.upper() in {"MACROBUTTON", "GOTOBUTTON"} else ""
 
 
 def _character(code: int, font: str) -> str:
-    if signs := _FONTS.get(font.lower()):
-        return signs.get(code % 256, UNKNOWN)
+    if characters := _FONTS.get(font.lower()):
+        return characters.get(code % 256, UNKNOWN)
     return chr(code) if chr(code).isprintable() else UNKNOWN
 
 
@@ -79,14 +99,14 @@ def form_value(data: Element) -> str:
     if box := data["checkBox"]:
         return "☑" if (box["checked"] or box["default"]).is_on else "☐"
     choice = data["ddList"]
-    entries = [one.said() for one in choice.within(("listEntry",))]
+    entries = [entry.said() for entry in choice.within(("listEntry",))]
     return next(iter(entries[(choice["result"] or choice["default"]).number() or 0 :]), "")
 
 
 def equation(element: Element) -> str:
     """Return an equation on one line, such as `(a+b)/2`."""
     name, properties = element.name, element[f"{element.name}Pr"]
-    parts = [equation(one) for one in element.parts if one.name != "del" and not one.name.endswith("Pr")]
+    parts = [equation(child) for child in element.parts if child.name != "del" and not child.name.endswith("Pr")]
     text = element.text + ("; " if name in {"d", "m", "mr", "eqArr"} else "").join(parts)
     if name == "d":
         opening, closing = properties["begChr"], properties["endChr"]

@@ -86,7 +86,9 @@ class Blocks:
         if len(rows) == 1 and len(frame := list(rows[0].within(("tc",)))) == 1:
             yield from self.read(frame[0])
         elif filled := [cells for cells in map(self._row, rows) if any(cell.text for cell in cells)]:
-            yield _aligned(filled, [one.number("w") for one in table["tblGrid"].parts if one.name == "gridCol"])
+            yield _aligned(
+                filled, [column.number("w") for column in table["tblGrid"].parts if column.name == "gridCol"]
+            )
 
     def _row(self, row: Element) -> list[TableCell]:
         cells: list[TableCell] = []
@@ -106,7 +108,9 @@ class Blocks:
     def _lines(self, cell: Element) -> Iterator[Run]:
         """Yield each paragraph, and each cell of a nested table, after a line break."""
         for block in self.read(cell):
-            for line in [block] if isinstance(block, TableCell) else (one for row in block for one in row):
+            for line in (
+                [block] if isinstance(block, TableCell) else (nested_cell for row in block for nested_cell in row)
+            ):
                 yield "\n", PLAIN
                 yield from line.runs
 
@@ -119,7 +123,9 @@ def _aligned(rows: WordTable, widths: Sequence[int | None]) -> WordTable:
     """Renumber the columns as a person counts them: without slivers, and without those in which no cell begins."""
     cells = [cell for row in rows for cell in row]
     slivers = {column for column, width in enumerate(widths) if width and width < NARROWEST_COLUMN}
-    starts = {next((one for one in range(cell.first, cell.end) if one not in slivers), cell.first) for cell in cells}
+    starts = {
+        next((column for column in range(cell.first, cell.end) if column not in slivers), cell.first) for cell in cells
+    }
     number = [0, *accumulate(int(column in starts) for column in range(MOST_COLUMNS))]
     return [[replace(cell, first=number[cell.first], end=number[cell.end]) for cell in row] for row in rows]
 
@@ -138,6 +144,7 @@ def read_docx_tables(package: Package, main: str) -> Opened:
 
 
 def _with_context(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
+    """Return the rows of each sheet, which are a table and its continuations with their titles and notes."""
     sheets: list[WordTable] = []
     between: WordTable = []
     previous: WordTable = []  # the rows of the latest sheet, without its paragraphs
@@ -167,9 +174,9 @@ def _is_footer(row: Sequence[TableCell]) -> bool:
 
 
 def _continues(previous: WordTable, table: WordTable, *, has_titles: bool) -> bool:
-    """Tell whether a table repeats the header row of the previous one, or has its columns and no header of its own."""
+    """Return whether a table repeats the previous one's header, or has its columns and no header."""
     header, first = (
-        _texts(next((row for row in one if len(row) > 1), one[0])) for one in (previous[:_MAX_TITLES], table)
+        _texts(next((row for row in rows if len(row) > 1), rows[0])) for rows in (previous[:_MAX_TITLES], table)
     )
     recent = [_texts(row) for row in previous[-_RECENT_ROWS:]]
     amounts = {column for row in recent for column in _amount_columns(row)}
@@ -188,7 +195,7 @@ def _continues(previous: WordTable, table: WordTable, *, has_titles: bool) -> bo
 
 
 def _repeats(row: Mapping[int, str], header: Mapping[int, str]) -> bool:
-    """A further page may leave some headings blank."""
+    """Return whether a row repeats a header. A further page may leave some headings blank."""
     filled = {column: text for column, text in row.items() if text}
     return row == header or (len(filled) > 1 and filled.items() <= header.items())
 
