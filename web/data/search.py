@@ -38,14 +38,21 @@ def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
             if figure.number is not None
         ]
         is_overdue = not measure.archived_at and measure.expires_on is not None and measure.expires_on < today
+        status = ""
+        if measure.archived_at:
+            status = _("Archived")
+        elif is_overdue:
+            status = _("Update overdue")
+        if values:
+            context = [*reversed(values[0]), series_label(summary.lines[0].series)]
+        else:
+            context = [area_name(measure.catalogue)]
         yield Result(
             title=measure.name,
             url=url_for("data.measure", measure_id=measure.id),
             icon="graph-up",
-            context=[*reversed(values[0]), series_label(summary.lines[0].series)]
-            if values
-            else [area_name(measure.catalogue)],
-            status=_("Archived") if measure.archived_at else _("Update overdue") if is_overdue else "",
+            context=context,
+            status=status,
             tone="due" if is_overdue else "",
             text=measure.meaning,
             facts=values[:_RECENT_VALUES],

@@ -34,5 +34,6 @@ def comparable(measure: Measure, series: Series, period: str, other: str) -> boo
     """
     if period == other or not (breaks := breaks_of(measure, series)):
         return True
-    start, end = first_day(min(period, other), series.period_kind), last_day(max(period, other), series.period_kind)
+    start = first_day(min(period, other), series.period_kind)
+    end = last_day(max(period, other), series.period_kind)
     return not any(start < series_break.on <= end for series_break in breaks)

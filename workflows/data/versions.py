@@ -83,12 +83,12 @@ class History:
             undone = set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(ids))))
             for batch in session.scalars(select(Batch).where(Batch.id.in_(ids))):
                 self.batches[batch.id] = BatchFacts(
-                    batch.source,
-                    source_key(batch.source),
-                    batch.channel,
-                    batch.id in undone,
-                    batch.url,
-                    batch.published_on,
+                    source=batch.source,
+                    key=source_key(batch.source),
+                    channel=batch.channel,
+                    undone=batch.id in undone,
+                    url=batch.url,
+                    published_on=batch.published_on,
                 )
 
     def valid(self, versions: Sequence[Version]) -> list[Version]:
@@ -164,7 +164,8 @@ def storable(text: str) -> str:
 
 def append(session: Session, rows: Sequence[Version], progress: Callable[[int, int], object] | None = None) -> None:
     """Insert versions, and update the latest period of their series."""
-    connection, done = session.connection(), 0
+    connection = session.connection()
+    done = 0
     insert = f"INSERT INTO data_value ({_COLUMNS})"
     for part in chunks(rows):
         if connection.dialect.name == "postgresql":

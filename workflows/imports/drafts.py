@@ -31,7 +31,8 @@ def with_draft(parsed: Parsed, draft: Mapping[str, Any]) -> Parsed:
 
 def record_keys(places: Iterable[Place]) -> list[str]:
     """Identify records by their place in the file. A correction can change their text and their index in the list."""
-    seen, keys = Counter[Place](), []
+    seen = Counter[Place]()
+    keys = []
     for place in places:
         seen[place] += 1
         keys.append(hashlib.sha256(ascii((place.sheet, place.row, seen[place])).encode()).hexdigest()[:16])

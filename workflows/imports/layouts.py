@@ -59,7 +59,8 @@ def _row_text(values: Sequence[Value]) -> str:
 
 def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
     """Return the heading of each visible column, for each table of a sheet."""
-    rows, merged = {row.number: row.values for row in sheet.rows}, across(sheet)
+    rows = {row.number: row.values for row in sheet.rows}
+    merged = across(sheet)
     table_headings = []
     for table in tables:
         levels: defaultdict[int, list[str]] = defaultdict(list)

@@ -18,7 +18,7 @@ from web.core.forms.page_forms import (
 from web.core.record_forms import Choice, Day, Form, Hidden, Text
 from web.core.task_forms.checks import confirmed
 from web.core.text.formatting import year_of
-from web.data import labels as words
+from web.data import labels
 from workflows.data.errors import InvalidPeriod
 from workflows.data.manual_entry import areas_without_series, current_value, offered_series, typed_period
 from workflows.data.models import Batch, Measure
@@ -36,7 +36,7 @@ class ValueForm(Form):
     target = Choice[str](_l("Area and group"))
     period = Text(_l("Period of the value"), hint=_l("For example 2567, Q1/2567 or 12/2567."), limit=60)
     number = Text(_l("Numeric value"), limit=70, required=False)
-    value_status = Choice[str](_l("Status"), {**words.STATUSES, **words.REASONS}, name="status")
+    value_status = Choice[str](_l("Status"), {**labels.STATUSES, **labels.REASONS}, name="status")
     source = Text(_l("Data source"), limit=1000)
     url = Text(_l("Link to the source"), limit=2000, required=False, folded=True)
     published_on = Day(_l("Publication date"), required=False, within=UNTIL_TODAY, folded=True)
@@ -49,11 +49,12 @@ class ValueForm(Form):
         self._measure = measure
         self._series = {f"S{series.id}": series for series in offered}
         self._targets = {
-            key: f"{words.series_label(one)} ({words.kind_label(one.period_kind)})" for key, one in self._series.items()
+            key: f"{labels.series_label(series)} ({labels.kind_label(series.period_kind)})"
+            for key, series in self._series.items()
         }
-        kind = words.kind_label(measure.period_kind)
+        kind = labels.kind_label(measure.period_kind)
         self._targets |= {
-            one: f"{words.area_label(one)} ({kind})" for one in areas_without_series(read.session, measure)
+            area: f"{labels.area_label(area)} ({kind})" for area in areas_without_series(read.session, measure)
         }
         initial = self._first_values(read)
         super().__init__(initial | {"shown": initial.get("number", "")})
@@ -63,30 +64,32 @@ class ValueForm(Form):
 
     def _first_values(self, read: Reading) -> dict[str, object]:
         """Return the value to correct, or else the next period with the source of the last one."""
-        target, session = next(iter(self._targets)), read.session
+        target = next(iter(self._targets))
+        session = read.session
         values: dict[str, object] = {"target": target, "value_status": Status.FINAL}
         if (series := self._series.get(target)) is None:
             return values
         period = _requested_period()
         if not period and series.latest_period:
             is_leading = series.latest_period == self._measure.latest_period
-            period = (is_leading and self._measure.next_period) or shifted(series.latest_period, series.period_kind)
+            expected = self._measure.next_period if is_leading else None
+            period = expected or shifted(series.latest_period, series.period_kind)
         value = current_value(session, series.id, period)
         if last := value or current_value(session, series.id, series.latest_period or ""):
             batch = session.get_one(Batch, last.batch_id)
             values["source"] = batch.source
             if value is not None and value.number is not None:
-                values |= {"number": words.number_text(value.number), "value_status": value.status}
+                values |= {"number": labels.number_text(value.number), "value_status": value.status}
                 values |= {"url": batch.url, "published_on": batch.published_on}
         return values | {"period": _as_typed(period) if period else ""}
 
     @override
     def check(self, _read: Reading, /) -> None:
         """Check that the figure and its status go together."""
-        if self.value_status in words.STATUSES and read_number(self.number) is None:
+        if self.value_status in labels.STATUSES and read_number(self.number) is None:
             message = _("Enter a number such as 1,234.5, or choose a status that says why there is none.")
             self.add_error("number", message)
-        elif self.value_status in words.REASONS and not says_nothing(self.number or None):
+        elif self.value_status in labels.REASONS and not says_nothing(self.number or None):
             self.add_error("number", _("This status has no figure. Clear the figure or change the status."))
         elif self.value_status == Missing.EXPECTED and not self.expected_on:
             self.add_error("expected_on", _("Enter the day on which the figure is expected."))
@@ -102,7 +105,7 @@ class ValueForm(Form):
             area="" if series else self.target,
             fiscal=is_fiscal(kind),
         )
-        if self.value_status in words.REASONS:
+        if self.value_status in labels.REASONS:
             observation = observation._replace(missing=self.value_status, expected_on=self.expected_on)
         else:
             observation = observation._replace(number=read_number(self.number), status=self.value_status)
@@ -112,10 +115,11 @@ class ValueForm(Form):
 
 def require_confirmation(form: ValueForm, change: Change, today: dt.date) -> None:
     """Raise `OpenQuestions` about a jump, a future period, or a stored number that the form did not show."""
-    observation, questions = change.observation, []
-    before = words.number_text(change.before)
+    observation = change.observation
+    questions = []
+    before = labels.number_text(change.before)
     if change.jump_from is not None:
-        numbers = {"number": words.number_text(observation.number), "last": words.number_text(change.jump_from)}
+        numbers = {"number": labels.number_text(observation.number), "last": labels.number_text(change.jump_from)}
         questions.append(_("%(number)s differs more than tenfold from %(last)s. Check the unit.", **numbers))
     if change.before not in {None, observation.number} and form.shown != before:
         questions.append(_("This period already has the value %(number)s. Your entry replaces it.", number=before))

@@ -173,7 +173,8 @@ def choose_sources(measure_id: int) -> Response:
 @signed_in
 def withdraw(measure_id: int) -> Response:
     """Withdraw the series that the URL names."""
-    note, series_id = whole(request.form.get("note", ""), _MAX_NOTE), int_cursor("series", strict=True)
+    note = whole(request.form.get("note", ""), _MAX_NOTE)
+    series_id = int_cursor("series", strict=True)
     with unit_of_work() as uow:
         lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
         count = series_id and withdraw_series(
@@ -237,7 +238,8 @@ def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
 
 def submitted_choices(session: Session, measure_id: int) -> list[Choice]:
     """Return the submitted choices. A choice for one period overrides the source chosen for all periods."""
-    source, last_batch_id = request.form.get("source"), request.form.get("last_batch", 0, type=int)
+    source = request.form.get("source")
+    last_batch_id = request.form.get("last_batch", 0, type=int)
     choices = choices_for_source(session, measure_id, source, last_batch_id) if source else []
     choices += [
         Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))

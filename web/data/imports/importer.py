@@ -21,7 +21,7 @@ from web.core.forms.change_commands import value_kind
 from web.core.pagination import offset_page
 from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
 from web.core.text.imports.spreadsheets import finding_words
-from web.data import labels as words
+from web.data import labels
 from web.data.imports.review import example_fields, review_of
 from web.data.uses import CITING_USES
 from web.imports import pages
@@ -151,10 +151,12 @@ class DataImporter(TableImporter):
 
 def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str]]:
     """Yield a sentence and a link for each release and baseline that has a number of this import."""
-    session, batches = read.session, record_of(stored, DataRecord).batches
+    session = read.session
+    batches = record_of(stored, DataRecord).batches
     query = select(Series.measure_id, Series.id, Value.period, Value.number).join(Value, Value.series_id == Series.id)
     rows = session.execute(query.where(Value.batch_id.in_(batches), Value.number.is_not(None), is_current())).all()
-    measure_ids, values = {row.measure_id for row in rows}, {(row.id, row.period, row.number) for row in rows}
+    measure_ids = {row.measure_id for row in rows}
+    values = {(row.id, row.period, row.number) for row in rows}
     for release in releases_showing(session, batches):
         sentence = _(
             "“%(name)s” is public with numbers from this import. They stay public until you release it again "
@@ -163,7 +165,7 @@ def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str
         )
         yield sentence, url_for("data_releases.show", measure_id=release.measure_id)
     for use in CITING_USES.get()(read, stored.scope, measure_ids, values):
-        facts = {"plan": use.plan_title, "number": words.number_text(use.baseline), "name": use.indicator}
+        facts = {"plan": use.plan_title, "number": labels.number_text(use.baseline), "name": use.indicator}
         yield (
             _("%(plan)s cites %(number)s as the baseline of “%(name)s”. The undo does not change it.", **facts),
             use.url,
@@ -174,9 +176,9 @@ def _cell_name(read: Reading, code: str) -> str:
     series_id, period = code.split(":")
     series = read.session.get_one(Series, int(series_id))
     measure = read.session.get_one(Measure, series.measure_id)
-    return f"{measure.name} · {words.series_label(series)} · {words.period_label(period, series.period_kind)}"
+    return f"{measure.name} · {labels.series_label(series)} · {labels.period_label(period, series.period_kind)}"
 
 
 value_kind("data_cell", _cell_name)
-value_kind("data_number", lambda _read, code: words.number_text(Decimal(code)))
-value_kind("data_missing", lambda _read, code: words.reason_label(code))
+value_kind("data_number", lambda _read, code: labels.number_text(Decimal(code)))
+value_kind("data_missing", lambda _read, code: labels.reason_label(code))

@@ -83,11 +83,10 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
         summary.periods.update(cell[0] for cell in series.cells)
         summary.sources.add(series.source)
     return Review(
-        comparison,
-        "",
-        list(measures.values()),
-        import_notices(comparison.table, comparison.changes),
-        comparison.table.examples,
+        comparison=comparison,
+        measures=list(measures.values()),
+        notices=import_notices(comparison.table, comparison.changes),
+        examples=comparison.table.examples,
     )
 
 

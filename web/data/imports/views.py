@@ -48,12 +48,14 @@ def form() -> str:
 @takes_files
 def upload() -> Response | tuple[str, int]:
     """Preview one file, or list several. An unreadable file does not stop the others."""
-    importer, uploaded = _importer(), flow.uploaded_files()
+    importer = _importer()
+    uploaded = flow.uploaded_files()
     if len(uploaded) <= 1:
         return flow.upload(importer)
     if len(uploaded) > MOST_FILES:
         return pages.upload_page(importer, [_("Choose up to %(count)s files at once.", count=MOST_FILES)]), 422
-    ids, errors = [], []
+    ids = []
+    errors = []
     for file in uploaded:
         try:
             ids.append(flow.store_file(importer, file))
@@ -76,7 +78,9 @@ def files() -> str | Response:
 @requires_role(*IMPORTING_ROLES)
 def apply_files() -> Response:
     """Import the selected files. A file that would now change a stored value remains a preview."""
-    importer, imported, skipped = _importer(), 0, 0
+    importer = _importer()
+    imported = 0
+    skipped = 0
     for import_id in _ids():
         if (revision := request.form.get(f"file-{import_id}", type=int)) is not None:
             try:
@@ -154,7 +158,8 @@ def _describe(importer: DataImporter, import_id: int, corrections: Submitted | N
     typed = {option: tidy(request.form[name]) for name, option in _FIELDS.items() if name in request.form}
     with reading() as read:
         stored = importer.find(read, import_id)
-        options, revision = options_of(stored), stored.revision
+        options = options_of(stored)
+        revision = stored.revision
         changed = {name: text for name, text in typed.items() if text != options.get(name, "")}
         choices = corrections.choices if corrections else choices_of(stored)
         if (not changed and choices == choices_of(stored)) or not stored.is_preview:
@@ -184,8 +189,6 @@ def _summary(read: Reading, stored: StoredImport) -> Review:
         return Review(refusal=_("No indicators were found in “%(file)s”.", file=stored.name))
     if questions := interpretation_of(stored).questions:
         return Review(refusal=question_text(questions[0], stored.table_kind))
-    return (
-        Review(refusal=_("This file is large. Import it on its own page."))
-        if is_large(stored)
-        else review_of(read, stored)
-    )
+    if is_large(stored):
+        return Review(refusal=_("This file is large. Import it on its own page."))
+    return review_of(read, stored)

@@ -45,7 +45,8 @@ class BarPanel(NamedTuple):
 
 def series_context(session: Session, measure: Measure, series: Series, uses: Sequence[MeasureUse]) -> dict[str, object]:
     """Return the template context for a series."""
-    figures, requested_period = values.history(session, series), selected_period(series)
+    figures = values.history(session, series)
+    requested_period = selected_period(series)
     period = requested_period or series.latest_period or (figures[-1].period if figures else "")
     current = next((figure for figure in figures if figure.period == period), None) or values.figure_at(
         session, series, period
@@ -55,7 +56,8 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     versions = values.versions(session, series, period)
     batches = values.batches_of(session, [*versions, *filter(None, [displayed])])
     plans = _plans_with_targets(series, uses)
-    charts, siblings = sentences.charts_of(measure, series), series_in_area(session, series)
+    charts = sentences.charts_of(measure, series)
+    siblings = series_in_area(session, series)
     comparison = compare(session, series, period)
     drawn = _around(figures, period)
     has_line = sum(figure.number is not None for figure in drawn) > (0 if plans else 1)
@@ -146,14 +148,16 @@ def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
 def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison, period: str) -> list[BarPanel]:
     """Return the bar charts that compare an area with its neighbours and that show its parts."""
     panels = []
-    neighbours, wider = comparison.neighbours, comparison.wider
+    neighbours = comparison.neighbours
+    wider = comparison.wider
     if neighbours and (len(neighbours) > 1 or wider):
         limit = _SAME_SCALE * max(abs(row.figure.number or Decimal()) for row in neighbours)
         fits = all(abs(row.figure.number or Decimal()) <= limit for row in wider)
         rows = _highest(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
-    series, parts = charts.series, _labelled(comparison.parts)
+    series = charts.series
+    parts = _labelled(comparison.parts)
     if not parts and series.level == Level.PROVINCE and not parts_named(series.dimensions):
         parts = [(labels.series_label(part), figure) for part, figure in rows_below(session, series, period)]
     if any(figure.number is not None for _label, figure in parts):

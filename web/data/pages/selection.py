@@ -21,7 +21,8 @@ Options = list[tuple[int, str]]
 
 def selected_series(session: Session, measure: Measure) -> Series | None:
     """Return the requested series, or the default. The parameter `area` names any series of the area to switch to."""
-    series_id, area_id = int_cursor("series", strict=True), int_cursor("area", strict=True)
+    series_id = int_cursor("series", strict=True)
+    area_id = int_cursor("area", strict=True)
     series = default_series(session, measure) if series_id is None else get_series(session, measure, series_id)
     if series is None or area_id is None:
         return series
@@ -43,9 +44,12 @@ def area_options(session: Session, measure: Measure, series: Series) -> dict[str
     choices = area_choices(session, measure, series)
     groups = {}
     for level, heading in LEVELS.items():
-        if options := [
-            (one.series_id, labels.area_label(one.area, one.place)) for one in choices if one.level == level
-        ]:
+        options = [
+            (choice.series_id, labels.area_label(choice.area, choice.place))
+            for choice in choices
+            if choice.level == level
+        ]
+        if options:
             groups[str(heading)] = sorted(options, key=lambda option: name_order(option[1]))
     return groups if len(choices) > 1 else {}
 

@@ -55,7 +55,9 @@ def age(period: str, kind: str, today: dt.date) -> str:
     after = last_day(period, kind) + dt.timedelta(days=1)
     if today < after:
         return str(_("The period has not ended yet"))
-    months = (today.year - after.year) * 12 + today.month - after.month - (today.day < after.day)
+    months = (today.year - after.year) * 12 + today.month - after.month
+    if today.day < after.day:
+        months -= 1
     if months >= _MONTHS_AS_YEARS:
         return str(ngettext("%(num)d year old", "%(num)d years old", months // 12))
     return str(ngettext("%(num)d month old", "%(num)d months old", months) if months else _("Less than a month old"))
@@ -63,7 +65,8 @@ def age(period: str, kind: str, today: dt.date) -> str:
 
 def change(difference: Difference, unit: str, kind: str) -> str:
     """Return how a number differs from the previous one."""
-    amount, period = _amount(difference.amount, unit), labels.period_label(difference.since, kind)
+    amount = _amount(difference.amount, unit)
+    period = labels.period_label(difference.since, kind)
     if difference.needs_check:
         facts = {"before": labels.with_unit(difference.before, unit), "period": period}
         return str(_("Check both numbers: this differs more than tenfold from %(before)s in %(period)s.", **facts))

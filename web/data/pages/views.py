@@ -12,7 +12,7 @@ from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.data import labels as words
+from web.data import labels
 from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
 from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
@@ -33,7 +33,7 @@ from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
 
 blueprint = Blueprint("data", __name__, url_prefix="/data")
-blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=words))
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=labels))
 blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_expired})
 
 _PROFILE_MEASURES: Final = 200  # measures per page
@@ -46,8 +46,11 @@ _MAX_SEARCH: Final = 100
 def index() -> str:
     """List the measures of a catalogue with their latest values."""
     with reading() as read:
-        unit, today, state = current_catalogue(read), day_of(read.now), request.args.get("state", "")
-        owners, owner = _owners(read, unit), request.args.get("owner", "")
+        unit = current_catalogue(read)
+        today = day_of(read.now)
+        state = request.args.get("state", "")
+        owners = _owners(read, unit)
+        owner = request.args.get("owner", "")
         criteria = MeasureFilter(
             text=request.args.get("q", "")[:_MAX_SEARCH].strip(),
             owner=owner if owner in owners else "",
@@ -55,7 +58,8 @@ def index() -> str:
             archived=state == "archived",
         )
         measure_ids = find_measures(read.session, unit, criteria)
-        page, access = offset_page("page", len(measure_ids)), current_access(DataAccess)
+        page = offset_page("page", len(measure_ids))
+        access = current_access(DataAccess)
         return render_template(
             "data/index.html",
             unit=unit,
@@ -96,7 +100,8 @@ def show_measure(measure_id: int) -> str:
     """Show one value of a measure, by default the latest total."""
     with reading() as read:
         measure = visible_measure(read, measure_id)
-        series, uses = selected_series(read.session, measure), MEASURE_USES.get()(read, measure)
+        series = selected_series(read.session, measure)
+        uses = MEASURE_USES.get()(read, measure)
         return render_template(
             "data/measure.html",
             measure=measure,
@@ -115,7 +120,8 @@ def show_measure(measure_id: int) -> str:
 def show_map(measure_id: int) -> str:
     """Map one period by province, or with `by=district` by the districts of the series' province."""
     with reading() as read:
-        session, measure = read.session, visible_measure(read, measure_id)
+        session = read.session
+        measure = visible_measure(read, measure_id)
         series = selected_series(session, measure)
         province = province_around(series) if series and request.args.get("by") == "district" else ""
         context = {"measure": measure, "series": series, "province": province, "today": day_of(read.now)}
@@ -125,7 +131,7 @@ def show_map(measure_id: int) -> str:
         period = requested_period if requested_period in periods else periods[0]
         rows = map_figures(session, series, period, province)
         batches = batches_of(session, (row.figure for row in rows))
-        title = f"{measure.name} {words.period_label(period, series.period_kind)}"
+        title = f"{measure.name} {labels.period_label(period, series.period_kind)}"
         return render_template(
             "data/map.html",
             **context,
@@ -134,7 +140,7 @@ def show_map(measure_id: int) -> str:
             periods=periods,
             series_options=series_options(series_in_area(session, series), _("Total")),
             area_map=sentences.charts_of(measure, series).map(title, rows, province),
-            sources=sorted({words.source_label(batches[row.figure.batch_id]) for row in rows}),
+            sources=sorted({labels.source_label(batches[row.figure.batch_id]) for row in rows}),
         )
 
 
@@ -158,12 +164,11 @@ def _profile_groups(summaries: list[Summary], owners: dict[str, str]) -> list[tu
     wider = str(_("Regional and national figures"))
     groups: dict[str, list[Summary]] = {}
     for summary in summaries:
-        source = (
-            summary.lines[0].source.source
-            if summary.lines and summary.measure.owner == summary.measure.catalogue
-            else ""
-        )
-        groups.setdefault(wider if summary.is_about_wider_area else source or owners[summary.measure.owner], []).append(
-            summary
-        )
+        if summary.is_about_wider_area:
+            heading = wider
+        elif summary.lines and summary.measure.owner == summary.measure.catalogue:
+            heading = summary.lines[0].source.source or owners[summary.measure.owner]
+        else:
+            heading = owners[summary.measure.owner]
+        groups.setdefault(heading, []).append(summary)
     return sorted(groups.items(), key=lambda group: (group[0] == wider, name_order(group[0])))

@@ -54,9 +54,11 @@ def release() -> ResponseReturnValue:
         listed = _listed(read)
         if not (editable := _editable(listed)):
             return _page(listed, None)
-        form, url = BulkReleaseForm(read, editable), bulk_release_url(listed)
+        form = BulkReleaseForm(read, editable)
+        url = bulk_release_url(listed)
         form.validate()
-        submission, chosen = Submission(form), [measure for measure in editable if form.values.get(f"use_{measure.id}")]
+        submission = Submission(form)
+        chosen = [measure for measure in editable if form.values.get(f"use_{measure.id}")]
         _name_measures_in_summary(form.bound, editable)
         if not chosen and not form.errors:
             form.add_error(f"use_{editable[0].id}", _("Select at least one measure."))

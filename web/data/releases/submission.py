@@ -42,10 +42,8 @@ class Submission:
         except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals) as error:
             self._form.add_error(field, f"{measure.name}: {ERROR_MESSAGES[error.code]}")
             return
-        if (
-            self._proposals.setdefault((measure.catalogue, name_key(proposal.name, proposal.unit)), proposal)
-            != proposal
-        ):
+        identity = (measure.catalogue, name_key(proposal.name, proposal.unit))
+        if self._proposals.setdefault(identity, proposal) != proposal:
             self._form.add_error(field, str(ERROR_MESSAGES[MeasureExists.code]))
         page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
         self._previews.append((replace(preview, values=page.slice(preview.values)), page))
@@ -61,7 +59,8 @@ class Submission:
 
     def release(self) -> bool:
         """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
-        proposals, seen = list(self._proposals.values()), request.form["seen"].split()
+        proposals = list(self._proposals.values())
+        seen = request.form["seen"].split()
         if not self._form.submit(lambda uow: release_all(uow, proposals, seen)):
             return False
         flash(_("The data is released."), "done")

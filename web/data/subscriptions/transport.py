@@ -41,7 +41,8 @@ class CheckedTransport:
             )
         except (http_client.AddressForbidden, http_client.NoAnswer) as error:
             raise CatalogueFailed(_failure_of(error), host) from error
-        location, retry_after = response.headers.get("location", ""), response.headers.get("retry-after", "")
+        location = response.headers.get("location", "")
+        retry_after = response.headers.get("retry-after", "")
         with suppress(UnicodeError):  # Some servers send a Thai file name as raw UTF-8.
             location = location.encode("latin-1").decode()
         return Reply(response.status, response.body, location, int(retry_after[:9]) if retry_after.isdecimal() else 0)

@@ -134,9 +134,11 @@ def _picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> 
     """Query the CKAN site in the form, and render the datasets to choose from."""
     address = parse_address(request.form.get("address", ""))
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
-    search, number = text_of(request.form.get("q", address.words)), page_number(values=request.form)
+    search = text_of(request.form.get("q", address.words))
+    number = page_number(values=request.form)
     if address.dataset:
-        datasets, total = [ckan.dataset(address.dataset)], 1
+        datasets = [ckan.dataset(address.dataset)]
+        total = 1
     else:
         datasets, total = ckan.search(search, address.filter, start=(number - 1) * PAGE_SIZE, rows=PAGE_SIZE)
     keep_page()

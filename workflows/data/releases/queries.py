@@ -123,7 +123,8 @@ def released_values(
     session: Session, release: Release, *, series: Sequence[ReleasedSeries] | None = None, period: str = ""
 ) -> Iterator[PublicValue]:
     """Stream the values of a release by series and period. A release never changes, so a document can cite its id."""
-    value, sources = ReleasedValue, release.description.sources
+    value = ReleasedValue
+    sources = release.description.sources
     query = select(value.series_id, value.period, value.number, value.status, value.source)
     query = query.where(value.release_id == release.id, *([value.period == period] if period else []))
     all_series = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)

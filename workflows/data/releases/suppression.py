@@ -92,7 +92,8 @@ def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0
     for group_index, (members, _is_one_dimension) in enumerate(groups):
         for index in members:
             groups_of[index].append(group_index)
-    waiting, protected = deque(sorted(hidden)), set()
+    waiting = deque(sorted(hidden))
+    protected = set()
     while waiting:
         for group_index in groups_of[waiting.popleft()]:
             if group_index not in protected:
@@ -106,7 +107,8 @@ def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0
 
 def revealing_rates(rates: Sequence[Cell], counts: Sequence[Cell], hidden: Collection[int]) -> set[int]:
     """Return the indexes of the rates that are calculated from a hidden count and another count of their row."""
-    rows, revealing = _rows(counts), set()
+    rows = _rows(counts)
+    revealing = set()
     for index, rate in enumerate(rates):
         pairs = permutations(rows.get(rate.row, {}).values(), 2)
         secret = ((counts[part], counts[whole]) for part, whole in pairs if part in hidden or whole in hidden)
@@ -238,7 +240,10 @@ def _sums(
     cell: Cell, kinds: tuple[str, ...]
 ) -> Iterator[tuple[str, str, tuple[str, frozenset[tuple[str, str]], str, str]]]:
     """Yield each direction in which a cell can be added up, with the place that the total would have."""
-    area, dimensions, kind, period = cell.area, cell.dimensions, cell.kind, cell.period
+    area = cell.area
+    dimensions = cell.dimensions
+    kind = cell.kind
+    period = cell.period
     for pair in sorted(dimensions):
         yield "dimension", pair[0], (area, dimensions - {pair}, kind, period)
     if len(dimensions) > 1:
@@ -252,6 +257,7 @@ def _sums(
 @lru_cache(maxsize=4096)
 def _periods_around(period: str, kind: str, kinds: tuple[str, ...]) -> list[tuple[str, str]]:
     """Return the kind and the period of each period of another kind that fully contains this one."""
-    first, last = first_day(period, kind), last_day(period, kind)
+    first = first_day(period, kind)
+    last = last_day(period, kind)
     others = ((other, containing(first, other)) for other in kinds if other != kind)
     return [(other, around) for other, around in others if around == containing(last, other)]

@@ -53,8 +53,10 @@ class Ckan:
     """Reads one site. All requests of a client share its limits of time and size."""
 
     def __init__(self, site: str, transport: Transport, *, seconds: float) -> None:
-        self._site, self._transport = site, transport
-        self._deadline, self._bytes_left = time.monotonic() + seconds, LARGEST
+        self._site = site
+        self._transport = transport
+        self._deadline = time.monotonic() + seconds
+        self._bytes_left = LARGEST
 
     def dataset(self, name: str) -> Dataset:
         """Return a dataset by its name or id."""
@@ -69,7 +71,8 @@ class Ckan:
         while True:
             paging = {"start": start + len(datasets), "rows": rows - len(datasets), "sort": "score desc, name asc"}
             result = self._action("package_search", q=words, fq=fq, **paging)
-            count, packages = result.get("count"), objects_of(result.get("results"))
+            count = result.get("count")
+            packages = objects_of(result.get("results"))
             if not isinstance(count, int):
                 raise CatalogueFailed(Failure.NOT_CKAN)
             datasets += [read_dataset(self._site, package) for package in packages[: rows - len(datasets)]]
@@ -99,14 +102,14 @@ class Ckan:
 
     def _datastore_rows(self, resource_id: str) -> Iterator[list[Any]]:
         """Yield the headings and all rows. A site may cap `limit`, so a short page does not mean the end."""
-        offset, first_shape, last_id = 0, None, None
+        offset = 0
+        first_shape = None
+        last_id = None
         for _page in range(MAX_PAGES):
             page = self._action("datastore_search", resource_id=resource_id, limit=PAGE_ROWS, offset=offset, sort="_id")
             names = [str(field.get("id")) for field in objects_of(page.get("fields"))]
-            names, records = (
-                [name for name in names if name not in {"_id", "_full_text"}],
-                objects_of(page.get("records")),
-            )
+            names = [name for name in names if name not in {"_id", "_full_text"}]
+            records = objects_of(page.get("records"))
             is_exact = isinstance(page.get("total"), int) and not page.get("total_was_estimated")
             total = page["total"] if is_exact else None
             offset += len(records)

@@ -75,7 +75,8 @@ def read_dataset(site: str, package: object) -> Dataset:
     if not isinstance(package, dict) or not (key := text_of(package.get("id")) or text_of(package.get("name"))):
         raise CatalogueFailed(Failure.NOT_CKAN)
     fields = {text_of(extra.get("key")): extra.get("value") for extra in objects_of(package.get("extras"))} | package
-    name, modified_on = text_of(fields.get("name")) or key, _day(fields.get("metadata_modified"))
+    name = text_of(fields.get("name")) or key
+    modified_on = _day(fields.get("metadata_modified"))
     organisation = "".join(text_of(entry.get("title")) for entry in objects_of([fields.get("organization")]))
     active = [entry for entry in objects_of(fields.get("resources")) if entry.get("state") != "deleted"]
     resources = {resource.id: resource for resource in (_resource(entry, fields) for entry in active)}

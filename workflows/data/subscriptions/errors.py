@@ -53,7 +53,9 @@ class CatalogueFailed(DomainError):
 
     def __init__(self, failure: Failure, detail: str = "", *, retry_after: int = 0) -> None:
         super().__init__(failure=failure.value)
-        self.failure, self.detail, self.retry_after = failure, detail, retry_after
+        self.failure = failure
+        self.detail = detail
+        self.retry_after = retry_after
 
 
 class SubscriptionNotFound(DomainError):

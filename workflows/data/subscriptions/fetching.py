@@ -55,7 +55,9 @@ def fetch(
     with engine.reading() as read:
         if (subscription := read.session.get(Subscription, subscription_id)) is None:
             return None
-        catalogue, site, name = subscription.catalogue, subscription.site, subscription.dataset
+        catalogue = subscription.catalogue
+        site = subscription.site
+        name = subscription.dataset
     ckan = Ckan(site, transport, seconds=MAX_SECONDS)
     dataset = ckan.dataset(name)
     if not 0 < len(dataset.tables) <= MAX_TABLES:
@@ -95,10 +97,13 @@ def _match(known: list[TableStatus], resources: Sequence[Resource]) -> list[Fetc
     tables = [FetchedTable(resource) for resource in resources]
     for table in tables:
         if status := pairs.get(table.resource):
-            table.table_id, table.is_ignored = status.table.id, status.state is TableState.IGNORED
-            table.sha256, table.answers = status.table.sha256, answers_of(status)
+            table.table_id = status.table.id
+            table.is_ignored = status.state is TableState.IGNORED
+            table.sha256 = status.table.sha256
+            table.answers = answers_of(status)
             if status.is_expired:
-                table.sha256, table.answers = "", replace(table.answers, rejected=0)
+                table.sha256 = ""
+                table.answers = replace(table.answers, rejected=0)
             if not table.is_ignored:
                 _forget_outdated_unit(table)
     return tables
@@ -115,7 +120,8 @@ def _forget_outdated_unit(table: FetchedTable) -> None:
 
 def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
     """Parse a file with the owner's saved answers, and store the result and its fingerprint in `table`."""
-    resource, answers = table.resource, table.answers
+    resource = table.resource
+    answers = table.answers
     options = DataOptions(
         source=answers.options.get("source", ""),
         measure=answers.options.get("measure", ""),

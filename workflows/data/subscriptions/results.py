@@ -29,7 +29,9 @@ def save_refresh(
     uow: UnitOfWork, subscription: Subscription, dataset: Dataset, fetched_tables: Sequence[FetchedTable]
 ) -> None:
     """Store a preview of each table that has new changes. No value is written."""
-    subscription.title, subscription.url, subscription.publisher = dataset.title, dataset.url, dataset.publisher
+    subscription.title = dataset.title
+    subscription.url = dataset.url
+    subscription.publisher = dataset.publisher
     subscription.skipped = "\n".join(dataset.skipped[:_SKIPPED_SHOWN])
     known = {table.id: table for table in sync_decisions(uow, subscription)}
     tables = [
@@ -41,7 +43,8 @@ def save_refresh(
         uow.session.delete(removed)
     has_changes = False
     for table, fetched in zip(tables, fetched_tables, strict=True):
-        table.resource, table.name = fetched.resource.id, fetched.resource.name
+        table.resource = fetched.resource.id
+        table.name = fetched.resource.name
         table.failure, table.failure_detail = _columns(fetched.error)
         if fetched.parsed is None or table.state == TableState.IGNORED:
             continue
@@ -51,10 +54,13 @@ def save_refresh(
         offered = {other.fingerprint for other in tables if other.state in {TableState.WAITING, TableState.DECLINED}}
         is_new = fetched.fingerprint not in {"", *offered}  # A copy of another table needs no second review.
         close_preview(uow, table, TableState.WAITING if is_new else TableState.CURRENT)
-        table.fingerprint, table.answers = fetched.fingerprint, fetched.answers.to_json()
+        table.fingerprint = fetched.fingerprint
+        table.answers = fetched.answers.to_json()
         if is_new:
             stored = add_import(uow, ImportKind.DATA, subscription.catalogue, table.name, fetched.parsed)
-            stored.person_id, table.import_id, has_changes = subscription.owner_id, stored.id, True
+            stored.person_id = subscription.owner_id
+            table.import_id = stored.id
+            has_changes = True
     finish_refresh(uow, subscription, next((fetched.error for fetched in fetched_tables if fetched.error), None))
     if has_changes:
         _notify(uow, subscription, failed=False)
@@ -62,10 +68,12 @@ def save_refresh(
 
 def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: CatalogueFailed | None) -> None:
     """Schedule the next refresh. Retry a temporary failure, and report a lasting one once."""
-    subscription.checked_at, subscription.next_at = uow.now, next_refresh(subscription, uow.now)
+    subscription.checked_at = uow.now
+    subscription.next_at = next_refresh(subscription, uow.now)
     subscription.failure, subscription.failure_detail = _columns(error)
     if error is None:
-        subscription.failures, subscription.reported_failure = 0, ""
+        subscription.failures = 0
+        subscription.reported_failure = ""
         return
     subscription.failures += 1
     cause = "temporary" if error.failure in TEMPORARY else error.failure.value
@@ -86,7 +94,8 @@ def sync_decisions(uow: UnitOfWork, subscription: Subscription) -> list[Subscrib
     """Copy the owner's decisions and answers from the imports, which expire, and return the tables."""
     statuses = tables_of(uow.session, subscription.id)[subscription.id]
     for status in statuses:
-        status.table.state, status.table.answers = status.state.value, answers_of(status).to_json()
+        status.table.state = status.state.value
+        status.table.answers = answers_of(status).to_json()
         if status.is_expired:
             status.table.fingerprint = ""
     if not subscription.failure and all(status.state is not TableState.WAITING for status in statuses):
@@ -98,7 +107,8 @@ def close_preview(uow: UnitOfWork, table: SubscribedTable, state: TableState) ->
     """Change a table's state, and delete its import unless that was applied."""
     if table.import_id is not None:
         uow.session.execute(delete(StoredImport).filter_by(id=table.import_id, state=ImportState.PREVIEW.value))
-    table.state, table.import_id = state.value, None
+    table.state = state.value
+    table.import_id = None
 
 
 def dismiss_notice(uow: UnitOfWork, subscription: Subscription) -> None:
@@ -125,7 +135,8 @@ def _notify(uow: UnitOfWork, subscription: Subscription, *, failed: bool) -> Non
     """Notify the owner, or the whole planning office if the owner has left it."""
     dismiss_notice(uow, subscription)
     subscription.notices += 1
-    planners, key = possible_owners(uow.session, subscription.catalogue, uow.now), _notice_key(subscription)
+    planners = possible_owners(uow.session, subscription.catalogue, uow.now)
+    key = _notice_key(subscription)
     facts = {"subscription": subscription.id, "name": subscription.title, "failed": failed}
     facts |= {"group": planner_of(subscription.catalogue), "as": "concerned"}
     people = [subscription.owner_id] if subscription.owner_id in planners else planners

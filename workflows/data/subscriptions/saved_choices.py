@@ -46,7 +46,8 @@ class Answers:
 
 def answers_of(status: TableStatus) -> Answers:
     """Return the stored answers, updated from the table's import. Undoing the import discards them."""
-    answers, stored = Answers(**json.loads(status.table.answers)), status.stored
+    answers = Answers(**json.loads(status.table.answers))
+    stored = status.stored
     if stored is None:
         return answers
     if stored.state == ImportState.UNDONE:
@@ -56,7 +57,8 @@ def answers_of(status: TableStatus) -> Answers:
         for key, value in choices_of(stored).items()
         if split_key(key)[0] not in _ONE_VERSION_ONLY and not value.startswith(OF_YEAR)
     }
-    entered, defaults = options_of(stored), {"source": "", "measure": "", "unit": answers.published_unit}
+    entered = options_of(stored)
+    defaults = {"source": "", "measure": "", "unit": answers.published_unit}
     options = {name: entered[name] for name, default in defaults.items() if entered.get(name, default) != default}
     return replace(answers, choices=choices, options=options)
 

@@ -34,13 +34,17 @@ def parse_address(text: str) -> Address:
     parts = urlsplit(encode_url(text if "://" in text else f"https://{text}"))
     if parts.scheme not in {"http", "https"} or "@" in parts.netloc or ("://" not in text and "." not in parts.netloc):
         raise CatalogueFailed(Failure.INVALID_ADDRESS)
-    segments, query = [segment for segment in parts.path.split("/") if segment], dict(parse_qsl(parts.query))
+    segments = [segment for segment in parts.path.split("/") if segment]
+    query = dict(parse_qsl(parts.query))
     start = next((index for index, segment in enumerate(segments) if segment in _PAGES), len(segments))
-    prefix, (page, *rest) = segments[:start], segments[start:] or [""]
+    prefix = segments[:start]
+    page, *rest = segments[start:] or [""]
     if prefix and _LOCALE.fullmatch(prefix[-1]):
         prefix.pop()
     site = "/".join([f"{parts.scheme}://{parts.netloc}", *prefix])
-    name = unquote(rest[1] if rest[1:] and rest[0] in _TABS else rest[0]) if rest else ""
+    is_tab = len(rest) > 1 and rest[0] in _TABS
+    names = rest[1:] if is_tab else rest
+    name = unquote(names[0]) if names else ""
     if page == "dataset" and name:
         return Address(site, name)
     if page == "api" and rest[-1:] == ["package_show"]:

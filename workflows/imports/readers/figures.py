@@ -28,8 +28,13 @@ from workflows.imports.readers.values.amounts import read_number, says_nothing
 from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.years import split_years
 
-NUMBER, YEAR, REMARK = "number", "year", "remark"
-PLACE, OF_TAMBON, OF_DISTRICT, OF_PROVINCE = "place", "tambon", "district", "province"
+NUMBER = "number"
+YEAR = "year"
+REMARK = "remark"
+PLACE = "place"
+OF_TAMBON = "tambon"
+OF_DISTRICT = "district"
+OF_PROVINCE = "province"
 COMMON_WORDS: Final = (
     (NUMBER, r"ลำดับ(?:ที่|ความสำคัญ)?|ที่|เลขที่|ข้อ|no|n"),
     (YEAR, r"(?:ปี|ปีงบประมาณ|ปีงบ|ปีการศึกษา|ปีที่ดำเนินการ|ปีข้อมูล)(?:พศ|คศ)?|พศ|คศ|(?:fiscal)?year"),
@@ -44,7 +49,9 @@ COMMON_WORDS: Final = (
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
 _FEWEST_CELLS: Final = 3  # A row with fewer cells counts as a title.
-_LATEST_YEAR, _EARLIEST_DATE = 9_999, 19_000_101  # A number between them is neither, which is cheap to see.
+# A number between these two is neither a year nor a date in the form YYYYMMDD, which is quick to check.
+_LATEST_YEAR = 9_999
+_EARLIEST_DATE = 19_000_101
 TABLE_TITLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table)$", re.IGNORECASE)
 """The first cell of a title whose number and text follow in further cells."""
 _SHORT_YEARS: Final = 99
@@ -129,7 +136,8 @@ def read_figures(
 def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
     """Report the rows above a table's header that look like data, and mark the others as headings."""
     for number, cells in groupby(table.titles, lambda title: title[0].row or 0):
-        place, texts = Place(table.sheet.name, number), [text for _cell, text in cells if text]
+        place = Place(table.sheet.name, number)
+        texts = [text for _cell, text in cells if text]
         has_figure = any(read_number(text) is not None and not split_years(text)[0] for text in texts)
         if interpreter.chosen_role(place) or interpreter.roles.get(place) is RowRole.TOTAL:
             continue
@@ -156,7 +164,8 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     """
     data_rows: set[int] = set()
     headings: set[tuple[tuple[int, ...], bool]] = set()
-    follows_title, has_years = True, False
+    follows_title = True
+    has_years = False
     label_column: int | None = None  # the first column with a known heading
     above: Row | None = None  # the previous row, if it has only words
     corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
@@ -263,7 +272,9 @@ class Rows:
     """Reads the rows of one sheet's tables, skipping notes and signatures."""
 
     def __init__(self, sheet: Sheet, findings: list[Finding], interpreter: Interpreter) -> None:
-        self._sheet, self._findings, self._interpreter = sheet, findings, interpreter
+        self._sheet = sheet
+        self._findings = findings
+        self._interpreter = interpreter
         self._filled = dict(filled_down(sheet))
         self._dittos = Dittos() if has_dittos(sheet) else None
         self.notes: list[str] = []

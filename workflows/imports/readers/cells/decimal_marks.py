@@ -157,7 +157,8 @@ def _own_mark(forms: Counter[_Form]) -> str | None:
 
 def _verdict(forms: Counter[_Form]) -> tuple[str, bool]:
     """Return the more likely mark, and whether it is certain enough not to ask."""
-    commas, points = _commas(forms), forms[_Form.POINT] + forms[_Form.SUGGESTS_POINT]
+    commas = _commas(forms)
+    points = forms[_Form.POINT] + forms[_Form.SUGGESTS_POINT]
     if forms[_Form.PROVES_COMMA] and not forms[_Form.POINT]:
         return COMMA, points <= _ENOUGH * commas
     if points >= _ENOUGH * commas:  # The few cells with a comma are reported as unreadable.
@@ -195,5 +196,6 @@ def _decide(
 
 
 def _swapped(number: re.Match[str]) -> str:
-    text, end = number.string, max(number.end("digits"), number.end("dash"))
+    text = number.string
+    end = max(number.end("digits"), number.end("dash"))
     return text[: number.start("digits")] + number["digits"].translate(_SWAPPED) + text[end:]

@@ -178,9 +178,8 @@ def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpr
     )
     actions = {}
     for row in (row for row in sheet.rows if row.number in struck):
-        columns = {
-            column for column in struck[row.number] if intact[column]
-        }  # A column that is struck out cancels no row.
+        # A column that is struck out as a whole does not cancel any row.
+        columns = {column for column in struck[row.number] if intact[column]}
         filled = {column for column, value in enumerate(row.values) if shown(value).strip(" -") and intact[column]}
         filled.difference_update(sheet.hidden_columns)
         names = _names(row, filled)

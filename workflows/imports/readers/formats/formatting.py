@@ -53,7 +53,8 @@ def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
 
     A cell that is invisible or struck out as a whole keeps its text, because the user can choose to read it.
     """
-    remaining, kinds = list(runs), list[MarkKind]()
+    remaining = list(runs)
+    kinds = list[MarkKind]()
     if all(font is PLAIN for _text, font in remaining):
         return "".join([text for text, _font in remaining]), []
     for attribute, whole, part in (

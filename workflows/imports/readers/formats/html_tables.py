@@ -253,7 +253,10 @@ class _Page:
 
     def _start_within(self, table: _Table, tag: str, attributes: Mapping[str, str]) -> None:
         if tag == "tr":
-            table.cells, table.row_spans, table.column, table.holds_tables = {}, [], 0, False
+            table.cells = {}
+            table.row_spans = []
+            table.column = 0
+            table.holds_tables = False
             table.is_hidden = self._looks[-1].is_collapsed
         elif tag in _CELLS:
             table.pieces = []
@@ -345,7 +348,8 @@ class _Page:
     def _end_of_group(self, table: _Table) -> None:
         """Cut off the cells that span more rows than their group has, as browsers do."""
         self.merged += [replace(area, last_row=min(area.last_row, self._number - 1)) for area in table.spans]
-        table.spans, table.taken = [], {}
+        table.spans = []
+        table.taken = {}
 
 
 def _span(text: str | None, limit: int) -> int:

@@ -18,7 +18,7 @@ class Shows(Enum):
     PERCENT = "percent"
 
 
-_BEGINS: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet knows no zones)
+_BEGINS: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (spreadsheets have no time zones)
 _BEGINS_1904: Final = dt.datetime(1904, 1, 1)  # noqa: DTZ001
 _NO_LEAP_DAY: Final = 60  # Excel's serial number for 29 February 1900, a day that did not exist
 _A_DAY: Final = 86_400
@@ -39,7 +39,9 @@ def date_of(number: float, *, since_1904: bool = False) -> dt.date | None:
     """Return the date or datetime of an Excel serial number, or None if it is out of range."""
     if not 0 < number < 3_000_000:  # noqa: PLR2004 (the year 9999)
         return None
-    epoch = _BEGINS_1904 if since_1904 else _BEGINS + dt.timedelta(days=number < _NO_LEAP_DAY)
+    epoch = _BEGINS_1904 if since_1904 else _BEGINS
+    if not since_1904 and number < _NO_LEAP_DAY:
+        epoch += dt.timedelta(days=1)
     seconds = round((number % 1) * _A_DAY)
     try:
         moment = epoch + dt.timedelta(days=int(number), seconds=seconds)

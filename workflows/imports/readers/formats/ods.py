@@ -89,7 +89,8 @@ class Styles:
 
     def start(self, name: str, qualified: Attributes) -> None:
         """Start an element."""
-        element, attributes = self._names[name], {self._names[key]: value for key, value in qualified.items()}
+        element = self._names[name]
+        attributes = {self._names[key]: value for key, value in qualified.items()}
         if element == "style" and attributes.get("family") != "graphic":
             self._style = self._styles[attributes.get("name", "")] = attributes
         elif element in _NUMBER_STYLES:
@@ -208,7 +209,8 @@ class _Parser:
     def __init__(self, styles: Styles) -> None:
         self.sheets: list[Sheet] = []
         self.hidden: dict[str, None] = {}
-        self._names, self._collector = LocalNames(), Collector()
+        self._names = LocalNames()
+        self._collector = Collector()
         self._styles = styles
         self._begin("")
         self._begins = {
@@ -224,10 +226,14 @@ class _Parser:
         }
 
     def _begin(self, name: str) -> None:
-        self._name, self._rows, self._merged = name, list[Row](), list[Area]()
-        self._hidden_columns, self._hidden_rows = set[int](), set[int]()
+        self._name = name
+        self._rows: list[Row] = []
+        self._merged: list[Area] = []
+        self._hidden_columns: set[int] = set()
+        self._hidden_rows: set[int] = set()
         self._uncomputed: list[tuple[int, int]] = []
-        self._number, self._column = 1, 0
+        self._number = 1
+        self._column = 0
         self._formatting = Formatting()
         self._column_styles: dict[int, str] = {}
         self._filled: list[tuple[range, Attributes, list[Run]]] = []  # the non-empty cells of the row
@@ -251,7 +257,9 @@ class _Parser:
             self._styles.start(name, attributes)
 
     def _begin_cell(self, attributes: Attributes) -> None:
-        self._cell, self._runs, self._paragraphs = attributes, [], 0
+        self._cell = attributes
+        self._runs = []
+        self._paragraphs = 0
         self._style = self._style_of(attributes, self._column)
 
     def _style_of(self, attributes: Attributes, column: int) -> str:
@@ -278,7 +286,9 @@ class _Parser:
         self.text(" " * min(_count(attributes.get("c")), MOST_COLUMNS))
 
     def _begin_row(self, attributes: Attributes) -> None:
-        self._filled, self._column, self._row = [], 0, attributes
+        self._filled = []
+        self._column = 0
+        self._row = attributes
 
     def _begin_column(self, attributes: Attributes) -> None:
         count = _count(attributes.get("number-columns-repeated"))
@@ -340,10 +350,8 @@ class _Parser:
             self._uncomputed.append((self._number, self._column))
         if not self._is_visible and (self._filled or self._uncomputed):
             self.hidden[self._name] = None
-        colspan, rowspan = (
-            _count(attributes.get("number-columns-spanned")),
-            _count(attributes.get("number-rows-spanned")),
-        )
+        colspan = _count(attributes.get("number-columns-spanned"))
+        rowspan = _count(attributes.get("number-rows-spanned"))
         if colspan > 1 or rowspan > 1:
             self._merged.append(
                 Area(self._number, self._column, self._number + rowspan - 1, self._column + colspan - 1)
@@ -373,7 +381,9 @@ class _Parser:
 
     def _value(self, row: int, column: int, attributes: Attributes, runs: list[Run]) -> Value:
         style = self._style_of(attributes, column)
-        kind, code, font = attributes.get("value-type"), self._styles.number_format(style), self._styles.font(style)
+        kind = attributes.get("value-type")
+        code = self._styles.number_format(style)
+        font = self._styles.font(style)
         if kind == "date" and (moment := written_moment(attributes.get("date-value", ""))):
             self._formatting.font(row, column, font)
             return moment

@@ -75,8 +75,11 @@ class Body:
     def __init__(
         self, body: Element, styles: Styles, numbering: Numbering, drawings: Drawings, new_runs: Callable[[], Runs]
     ) -> None:
-        self._body, self._styles, self._numbering = body, styles, numbering
-        self._drawings, self._new_runs = drawings, new_runs
+        self._body = body
+        self._styles = styles
+        self._numbering = numbering
+        self._drawings = drawings
+        self._new_runs = new_runs
         markers = list(body.within(("sectPr", "bookmarkStart")))
         sections = [marker for marker in markers if marker.name == "sectPr"]
         # Word stores a section at its end.
@@ -87,7 +90,9 @@ class Body:
             for paragraph in body.parts
             if paragraph["pPr"]["pStyle"].said() == "AutoLandscape"
         }
-        self._cells, self._width, self._is_landscape = 0, _TEXT_WIDTH, False
+        self._cells = 0
+        self._width = _TEXT_WIDTH
+        self._is_landscape = False
         self._reported_lists: set[str] = set()
 
     def read(self) -> Iterator[Seen]:
@@ -111,7 +116,8 @@ class Body:
 
     def _flow(self, element: Element, runs: Runs) -> Iterator[Seen]:
         """Yield the passages in the body, a table cell or a text box."""
-        gathered, nesting = Gathered(), Nesting(by_indent=not self.is_book)
+        gathered = Gathered()
+        nesting = Nesting(by_indent=not self.is_book)
         blocks = list(element.within(_BLOCKS))
         for block, following in zip(blocks, [*blocks[1:], NONE], strict=False):
             if block.name == "p":
@@ -120,7 +126,8 @@ class Body:
                 formatting = {} if self.is_book else self._styles.usual_run | self._styles[style].run
                 runs.gather(block, formatting, gathered)  # the styles of the plan book are layout, not content
                 is_deleted = any(properties["rPr"][name] for name in GONE)  # The paragraph mark was deleted.
-                gathered.odd += [(Odd.TRACKED, "")] if is_deleted else []
+                if is_deleted:
+                    gathered.odd.append((Odd.TRACKED, ""))
                 is_joined = is_deleted or properties["framePr"].said("dropCap") in {"drop", "margin"}
                 if not is_joined or following.name != "p":
                     is_removed = is_deleted and not gathered.pieces
@@ -151,13 +158,21 @@ class Body:
         style = self._styles[style_id]
         effective = style.paragraph | settings(properties)
         outline = effective.get("outlineLvl", NONE).number()
-        level = style.level if outline is None else outline + 1 if outline < LEVELS else 0
+        level = style.level
+        if outline is not None:
+            level = outline + 1 if outline < LEVELS else 0
         item = self._numbering.next_item(properties["numPr"], style_id)
-        shape = Shape.HEADING if level else Shape.ITEM if item else Shape.PARAGRAPH
+        if level:
+            shape = Shape.HEADING
+        elif item:
+            shape = Shape.ITEM
+        else:
+            shape = Shape.PARAGRAPH
         form = nesting.form_of(None if level else item, properties["ind"])
         align = _ALIGNMENTS.get((properties["jc"] if self.is_book else effective.get("jc", NONE)).said(), Align.LEFT)
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
-        pieces, label = joined(gathered.pieces), item.label if item else ""
+        pieces = joined(gathered.pieces)
+        label = item.label if item else ""
         typed = "".join(piece.text for piece in gathered.pieces)
         if item and item.has_lost_format and item.list_id not in self._reported_lists:
             self._reported_lists.add(item.list_id)
@@ -195,13 +210,15 @@ class Body:
         widths = [
             grid_column.number("w") or 0 for grid_column in table["tblGrid"].parts if grid_column.name == "gridCol"
         ]
-        grid, outer = Grid(widths), self._width
+        grid = Grid(widths)
+        outer = self._width
         for row, cells in rows:
             column = before = row["trPr"]["gridBefore"].number() or 0
             word_cells = []
             for cell in cells:
                 span = cell["tcPr"]["gridSpan"].number() or 1
-                self._width, column = sum(widths[column : column + span]) or outer, column + span
+                self._width = sum(widths[column : column + span]) or outer
+                column = column + span
                 contents = list(self._flow(NONE if cell["tcPr"]["cellDel"] else cell, runs))
                 word_cells.append(_cell(cell["tcPr"], contents, notes))
             grid.add(word_cells, before=before, is_header=row["trPr"]["tblHeader"].is_on)
@@ -232,7 +249,8 @@ def _between(blocks: Sequence[Block] = (), odd: Sequence[tuple[Odd, str]] = ()) 
 
 def _cell(properties: Element, contents: Sequence[Seen], notes: list[tuple[Odd, str]]) -> WordCell:
     """Build a cell from its contents, and append their notes to the table's `notes`."""
-    notes += [(Odd.TRACKED, "")] if properties["cellDel"] or properties["cellIns"] else []
+    if properties["cellDel"] or properties["cellIns"]:
+        notes.append((Odd.TRACKED, ""))
     blocks: list[Labelled] = []
     lines: list[str] = []
     for content in contents:
@@ -260,11 +278,15 @@ def collapse_live_ranges(body: Element, styles: Styles) -> None:
     parts: list[Element] = []
     done = 0
     for name, (first, last) in _ranges(body).items():
-        live, roles = Element("live", {"val": mark_in(name)}), {""}
+        live = Element("live", {"val": mark_in(name)})
+        roles = {""}
         parts += [*body.parts[done:first], live]
         for part in body.parts[max(first, done) : last + 1]:
             role = _role(part, styles)
-            (parts if role in roles else live.parts).append(part)
+            if role in roles:
+                parts.append(part)
+            else:
+                live.parts.append(part)
             roles.add(role)
         done = max(done, last + 1)
     body.parts = [*parts, *body.parts[done:]]
@@ -291,4 +313,6 @@ def _role(part: Element, styles: Styles) -> str:
     if part.name == "tbl":
         return "table"
     style = styles[part["pPr"]["pStyle"].said()].name
-    return "figure" if any(part.within(("drawing", "pict"))) else style if style in {"caption", "source"} else ""
+    if any(part.within(("drawing", "pict"))):
+        return "figure"
+    return style if style in {"caption", "source"} else ""

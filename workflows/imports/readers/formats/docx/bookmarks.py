@@ -15,7 +15,9 @@ DEEPEST_CHAPTER: Final = 3
 """The deepest chapter level. Deeper chapters and all headings within a chapter get the next level."""
 PART: Final = "P"
 """The mark of a heading whose section is generated from the plan's data."""
-_LINE, _CHAPTER, _LIVE = "L", "C", "G"
+_LINE = "L"
+_CHAPTER = "C"
+_LIVE = "G"
 _DIGITS: Final = 10  # Three digests fit into the 40 characters of a bookmark name.
 _NAME: Final = re.compile(rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
 

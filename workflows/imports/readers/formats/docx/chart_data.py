@@ -53,7 +53,8 @@ def _points(data: Element, separator: str = "") -> dict[int, str]:
     code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
     points: dict[int, str] = {}
     for point in data.within(("pt",)):
-        index, text = point.number("idx") or 0, point["v"].text
+        index = point.number("idx") or 0
+        text = point["v"].text
         if "yy" in code and re.fullmatch(r"\d{5,6}", text):
             text = str(_DAY_ZERO + dt.timedelta(days=int(text)))
         elif (code or separator) and _NUMBER.fullmatch(text):

@@ -100,14 +100,16 @@ class Drawings:
 
     def read(self, drawing: Element, available: int) -> Drawn:
         """Read a drawing in a column of text that is `available` twips wide."""
-        drawn, content = Drawn(), list(drawing.within(_CONTENT))
+        drawn = Drawn()
+        content = list(drawing.within(_CONTENT))
         alt = tidy(_first(drawing, "docPr").said("descr") or _first(drawing, "shape").said("alt"))
         alt = "" if _FILE_PATH.match(alt) else alt
         for element in content:
             if element.name == "txbxContent":
                 drawn.boxes.append(element)
             elif element.name == "textpath":
-                drawn.blocks += [Block(runs=(Run(text=text),))] if (text := tidy(element.said("string"))) else []
+                if text := tidy(element.said("string")):
+                    drawn.blocks.append(Block(runs=(Run(text=text),)))
             elif element.name == "chart" and (table := chart_table(self._tree(element.said("id")))):
                 drawn.blocks.append(table)
                 drawn.odd.append((Odd.CHART, table.caption))

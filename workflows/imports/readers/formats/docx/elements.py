@@ -41,10 +41,12 @@ _SHARED: Final = frozenset({"rFonts", "ind", "cs"})
 class Element:
     """An XML element, named without its namespace. `parts` holds its children."""
 
-    __slots__ = ("_said", "name", "parts", "text")
+    __slots__ = ("_attributes", "name", "parts", "text")
 
     def __init__(self, name: str, said: Attributes) -> None:
-        self.name, self._said, self.text = name, said, ""
+        self.name = name
+        self._attributes = said
+        self.text = ""
         self.parts: list[Element] = []
 
     def __bool__(self) -> bool:
@@ -59,7 +61,7 @@ class Element:
 
     def said(self, name: str = "val") -> str:
         """Return an attribute, or an empty string if it is missing."""
-        return local(self._said, name) or ""
+        return local(self._attributes, name) or ""
 
     def number(self, name: str = "val") -> int | None:
         """Return an attribute that is a whole number."""
@@ -128,12 +130,14 @@ class _Builder:
         element = Element(self._names[full_name], said)
         if element.name in _SHARED:
             key = (element.name, *said.items())
-            self._elements += key not in self._shared
+            if key not in self._shared:
+                self._elements += 1
             self.open[-1].parts.append(self._shared.setdefault(key, Element(element.name, said)))
         elif element.name not in _LOOKS:
             self.open[-1].parts.append(element)
             self._elements += 1
-        self._tables += element.name == "tbl"
+        if element.name == "tbl":
+            self._tables += 1
         self.open.append(element)
         if self._elements > _MOST_ELEMENTS or len(self.open) > _DEEPEST:
             raise too_long()
@@ -145,15 +149,21 @@ class _Builder:
     def end(self, _name: str) -> None:
         element = self.open.pop()
         if self._texts:
-            element.text, self._texts, self._has_text = "".join(self._texts), [], True
+            element.text = "".join(self._texts)
+            self._texts = []
+            self._has_text = True
         elif element.name in {"p", "tr", "tc", "tbl"}:
             self._count(element.name)
 
     def _count(self, name: str) -> None:
-        self._paragraphs += name == "tr" or (name == "p" and self._has_text and not self._tables)
-        self._with_empty += name == "p"
-        self._cells += name == "tc"
-        self._tables -= name == "tbl"
+        if name == "tr" or (name == "p" and self._has_text and not self._tables):
+            self._paragraphs += 1
+        if name == "p":
+            self._with_empty += 1
+        elif name == "tc":
+            self._cells += 1
+        elif name == "tbl":
+            self._tables -= 1
         self._has_text = False
         if self._paragraphs > MOST_PARAGRAPHS or self._cells > MOST_CELLS or self._with_empty > _MOST_WITH_EMPTY:
             raise too_long()

@@ -48,7 +48,8 @@ class Grid:
     """Builds a table from Word's cells, one row at a time."""
 
     def __init__(self, widths: Sequence[int]) -> None:
-        self.width, self._widths = 0, widths
+        self.width = 0
+        self._widths = widths
         self._rows: list[list[str]] = []
         self._areas: list[_Area] = []
         self._above: dict[int, _Area] = {}
@@ -60,24 +61,33 @@ class Grid:
         """Add a row whose first `before` columns are empty."""
         if before + sum(cell.span for cell in cells) > MOST_COLUMNS:
             raise too_long()
-        row, index, areas, left = [""] * before, len(self._rows), dict[int, _Area](), None
+        row = [""] * before
+        index = len(self._rows)
+        areas = dict[int, _Area]()
+        left = None
         for cell in cells:
-            column, text = len(row), cell.text
-            area = left if cell.goes_on_across else self._above.get(column) if cell.goes_on_down else None
+            column = len(row)
+            text = cell.text
+            above = self._above.get(column) if cell.goes_on_down else None
+            area = left if cell.goes_on_across else above
             if area is None:
                 self._areas.append(area := _Area(index, column, column, text, list(cell.blocks)))
             elif text and text == area.text:
                 text = ""
             else:
                 area.blocks += cell.blocks
-            area.height, area.end = index - area.row + 1, max(area.end, column + cell.span)
+            area.height = index - area.row + 1
+            area.end = max(area.end, column + cell.span)
             areas[column] = left = area
             row += [text, *[""] * (cell.span - 1)]
-        self.width, self._above = max(self.width, len(row)), areas
+        self.width = max(self.width, len(row))
+        self._above = areas
         self._rows.append(row)
         if any(row):
-            self._marked += is_header and self._marked == len(self._filled)
-            self._merged += self._merged == len(self._filled) and any(cell.goes_on_down for cell in cells)
+            if is_header and self._marked == len(self._filled):
+                self._marked += 1
+            if self._merged == len(self._filled) and any(cell.goes_on_down for cell in cells):
+                self._merged += 1
             self._filled.append(index)
 
     def passage(self, *, is_exact: bool) -> Passage:
@@ -141,5 +151,10 @@ def as_paragraphs(block: Block) -> Iterator[Block]:
 def _runs(cell: Cell) -> list[Run]:
     runs: list[Run] = []
     for block, label in zip(cell.blocks, list_labels(cell.blocks), strict=True):
-        runs += [Run(text="; "), *[Run(text=f"{label} ")] * bool(label), *block.runs] if block.runs else []
+        if not block.runs:
+            continue
+        runs.append(Run(text="; "))
+        if label:
+            runs.append(Run(text=f"{label} "))
+        runs += block.runs
     return runs[1:] or [Run(text="-")]

@@ -35,14 +35,17 @@ def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tup
         part = parts.get(f"{name}s")
         links = links_of(package, part) if part else {}
         for aside in tree_of(package, part).parts:
-            runs, gathered = Runs(styles, {}, links), Gathered()
+            runs = Runs(styles, {}, links)
+            gathered = Gathered()
             for paragraph in aside.within(("p",)):
                 runs.gather(paragraph, {}, gathered)
                 gathered.pieces.append(Piece(" "))
             text = flat_text(joined(gathered.pieces))
             targets = dict.fromkeys(piece.link for piece in gathered.pieces)
             text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
-            notes = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
+            notes = list(gathered.odd)
+            if gathered.drawings:
+                notes.append((Odd.PICTURE, ""))
             yield (f"{name}Reference", aside.said("id")), (text, notes)
 
 

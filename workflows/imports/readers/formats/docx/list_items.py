@@ -17,14 +17,17 @@ def counted(labelled: Sequence[Labelled]) -> list[Block]:
     blocks = [block for block, _label in labelled]
     if all(block.kind is not BlockKind.NUMBERED for block in blocks):
         return blocks
-    in_word, automatic = list_items(blocks), list_items(replace(block, start=None) for block in blocks)
+    in_word = list_items(blocks)
+    automatic = list_items(replace(block, start=None) for block in blocks)
     previous: tuple[int, ...] = ()
     for index, (block, label) in enumerate(labelled):
         if not in_word[index].numbers:
             continue
-        number, restarts = in_word[index].numbers[-1], automatic[index].numbers[-1] == 1
+        number = in_word[index].numbers[-1]
+        restarts = automatic[index].numbers[-1] == 1
         follows = previous[block.level : block.level + 1] == (number - 1,)
-        placeholder, pattern = f"%{block.level + 1}", block.pattern
+        placeholder = f"%{block.level + 1}"
+        pattern = block.pattern
         if in_word[index].label != label:  # its upper levels are headings, or are outside this chapter
             pattern = placeholder.join(label.rsplit(format_number(number, block.number_format), 1))
         blocks[index] = replace(

@@ -52,9 +52,11 @@ class Nesting:
         if item is None:
             self._open.clear()
             return Block()
-        left = next((n for one in (indent, item.indent) if (n := one.number("left") or one.number("start"))), 0)
+        indents = (element.number("left") or element.number("start") for element in (indent, item.indent))
+        left = next((twips for twips in indents if twips), 0)
         self._open = [parent for parent in self._open if parent[1] + _INDENT_STEP < left]
-        form, level = item.form, item.form.level
+        form = item.form
+        level = item.form.level
         if self._by_indent and any(parent[0] != item.list_id for parent in self._open):
             level = max(level, min(self._open[-1][2] + 1, LEVELS - 1))
         self._open = [*self._open[-LEVELS:], (item.list_id, left, level)]
@@ -99,15 +101,12 @@ class Numbering:
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
         counts[depth] = self._restarts.pop((list_id, depth), following)
         level = levels[depth]
-        pattern, indent = tidy(level["lvlText"].said()[:MAX_PATTERN]), level["pPr"]["ind"]
+        pattern = tidy(level["lvlText"].said()[:MAX_PATTERN])
+        indent = level["pPr"]["ind"]
         if level["numFmt"].said() == "bullet":
             bullet = in_font(level["lvlText"].said()[:1], level["rPr"]["rFonts"])
-            return Item(
-                "",
-                Block(kind=BlockKind.BULLET, level=depth, pattern=bullet * (bullet in _KEPT_BULLETS)),
-                list_id,
-                indent,
-            )
+            bullet_form = Block(kind=BlockKind.BULLET, level=depth, pattern=bullet if bullet in _KEPT_BULLETS else "")
+            return Item(label="", form=bullet_form, list_id=list_id, indent=indent)
 
         def format_at(at: int) -> str:
             name = next((element.said() for element in levels.get(at, NONE).within(("numFmt",))), "")
@@ -128,10 +127,14 @@ class Numbering:
             number_format=_FORMATS.get(format_at(depth), NumberFormat.DECIMAL),
         )
         fits = counts[depth] <= _LARGEST_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
-        return (
-            Item(label, form if fits else Block(), list_id, indent, format_at(depth) not in _KEPT_FORMATS)
-            if label
-            else None
+        if not label:
+            return None
+        return Item(
+            label=label,
+            form=form if fits else Block(),
+            list_id=list_id,
+            indent=indent,
+            has_lost_format=format_at(depth) not in _KEPT_FORMATS,
         )
 
     def _levels_of(self, list_id: str) -> tuple[str, dict[int | None, Element]]:
@@ -147,7 +150,8 @@ class Numbering:
                 if level.name == "lvl"
             }
             for override in self._lists[list_id].within(("lvlOverride",)):
-                levels |= {override.number("ilvl"): override["lvl"]} if override["lvl"] else {}
+                if override["lvl"]:
+                    levels[override.number("ilvl")] = override["lvl"]
                 if (start := override["startOverride"].number()) is not None:
                     self._restarts[list_id, override.number("ilvl")] = start
             self._levels[list_id] = (

@@ -54,7 +54,9 @@ class Runs:
 
     def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
         """Create a reader. `asides` holds footnotes and comments by the name and id of their references."""
-        self._styles, self._asides, self._links = styles, asides, links
+        self._styles = styles
+        self._asides = asides
+        self._links = links
         self._note_signs = 0
         self._field_link = (0, "")  # the nesting depth and the target of the open hyperlink field
         self._form_field: int | None = None  # the index of the field whose value comes from its form data
@@ -126,17 +128,26 @@ class Runs:
         content.runs.append((text, formatting))
         content.is_contents |= self._contents is not None
         if code := _removed(formatting):
-            content.odd += [(code, text)] if text.strip() else []
+            if text.strip():
+                content.odd.append((code, text))
             return
         is_underlined = not link and "u" in formatting and formatting["u"].said() not in {"none", ""}
         if link and not is_safe_link(link := link.strip().replace(" ", "%20")):
             content.odd.append((Odd.LINK, link))
             link = ""
         shift = formatting["vertAlign"].said() if "vertAlign" in formatting else ""
-        bold, italic = _is(formatting, "b", "bCs"), _is(formatting, "i", "iCs")
-        content.pieces.append(
-            Piece(text, bold, italic, is_underlined, shift == "superscript", shift == "subscript", link)
+        bold = _is(formatting, "b", "bCs")
+        italic = _is(formatting, "i", "iCs")
+        piece = Piece(
+            text,
+            bold=bold,
+            italic=italic,
+            underline=is_underlined,
+            superscript=shift == "superscript",
+            subscript=shift == "subscript",
+            link=link,
         )
+        content.pieces.append(piece)
         content.sizes[max(formatting.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
 
     def _field(self, part: Element, content: Gathered) -> str:
@@ -144,7 +155,8 @@ class Runs:
 
         Return the value of a form field or of a field that stores no result, and otherwise an empty string.
         """
-        step, last = part.said("fldCharType"), len(self._fields) - 1
+        step = part.said("fldCharType")
+        last = len(self._fields) - 1
         text = _without_result(self._fields[last], content) if step == "end" and self._unsaid == [last] else ""
         if step == "begin":
             self._fields.append("")
@@ -199,13 +211,19 @@ def joined(pieces: Sequence[Piece]) -> list[Piece]:
         marks = _OF_THE_LETTER_BEFORE.match(piece.text) if regrouped and regrouped[-1].text else None
         # A space shows no bold or italics.
         is_gap = marks and piece.text.isspace() and regrouped[-1][3:] == piece[3:]
-        cut = len(piece.text) if is_gap else marks.end() if marks else 0
-        regrouped += [regrouped[-1]._replace(text=piece.text[:cut])] if cut else []
-        regrouped += [piece._replace(text=piece.text[cut:])] if piece.text[cut:] or piece.footnote else []
+        mark_count = marks.end() if marks else 0
+        cut = len(piece.text) if is_gap else mark_count
+        if cut:
+            regrouped.append(regrouped[-1]._replace(text=piece.text[:cut]))
+        if piece.text[cut:] or piece.footnote:
+            regrouped.append(piece._replace(text=piece.text[cut:]))
     merged: list[Piece] = []
     for style, group in groupby(regrouped, lambda piece: piece._replace(text="")):
         text = _GAP.sub(" ", mended("".join(piece.text for piece in group)))
-        text = text.lstrip() if not merged else text.lstrip(" ") if merged[-1].text[-1:].isspace() else text
+        if not merged:
+            text = text.lstrip()
+        elif merged[-1].text[-1:].isspace():
+            text = text.lstrip(" ")
         if text or style.footnote:
             merged.append(style._replace(text=text))
     while merged and merged[-1].text.isspace():
@@ -231,9 +249,9 @@ def _without_result(instruction: str, content: Gathered) -> str:
 
 
 def _removed(formatting: Settings) -> Odd | None:
-    return (
-        Odd.HIDDEN_TEXT if _is(formatting, "vanish") else Odd.STRUCK if _is(formatting, "strike", "dstrike") else None
-    )
+    if _is(formatting, "vanish"):
+        return Odd.HIDDEN_TEXT
+    return Odd.STRUCK if _is(formatting, "strike", "dstrike") else None
 
 
 def _link_in(instruction: str) -> str:

@@ -82,7 +82,10 @@ def field_text(instruction: str) -> str:
     name, _blank, rest = " ".join(instruction.split()).partition(" ")
     if name.upper() == "SYMBOL":
         match = _SYMBOL_FIELD.match(rest)
-        return _character(int(match[1], 16) if match[1] else int(match[2]), match[3] or "") if match else UNKNOWN
+        if not match:
+            return UNKNOWN
+        code = int(match[1], 16) if match[1] else int(match[2])
+        return _character(code, match[3] or "")
     if name.upper() == "EQ":
         return re.sub(r"\\[fF] ?\(([^(),;]*)[,;]([^(),;]*)\)", r"(\1)/(\2)", rest)
     return rest.partition(" ")[2] if name.upper() in {"MACROBUTTON", "GOTOBUTTON"} else ""
@@ -105,11 +108,13 @@ def form_value(data: Element) -> str:
 
 def equation(element: Element) -> str:
     """Return an equation on one line, such as `(a+b)/2`."""
-    name, properties = element.name, element[f"{element.name}Pr"]
+    name = element.name
+    properties = element[f"{element.name}Pr"]
     parts = [equation(child) for child in element.parts if child.name != "del" and not child.name.endswith("Pr")]
     text = element.text + ("; " if name in {"d", "m", "mr", "eqArr"} else "").join(parts)
     if name == "d":
-        opening, closing = properties["begChr"], properties["endChr"]
+        opening = properties["begChr"]
+        closing = properties["endChr"]
         return f"{opening.said() if opening else '('}{text}{closing.said() if closing else ')'}"
     if name == "rad":
         return f"{''.join(parts[:-1])}√({''.join(parts[-1:])})"

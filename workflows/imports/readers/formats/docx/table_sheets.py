@@ -55,7 +55,9 @@ class Blocks:
     """Reads one document from its start, because automatic numbers depend on the paragraphs before them."""
 
     def __init__(self, styles: Styles, numbering: Numbering) -> None:
-        self._styles, self._numbering, self._runs = styles, numbering, Runs(styles, {}, {})
+        self._styles = styles
+        self._numbering = numbering
+        self._runs = Runs(styles, {}, {})
 
     def read(self, element: Element) -> Iterator[TableCell | WordTable]:
         """Yield the tables, and each non-empty paragraph as a single cell. Tracked changes count as accepted."""
@@ -68,7 +70,8 @@ class Blocks:
                 yield from self.read(block["sdtContent"])
 
     def _paragraph(self, paragraph: Element) -> Iterator[TableCell | WordTable]:
-        properties, gathered = paragraph["pPr"], Gathered()
+        properties = paragraph["pPr"]
+        gathered = Gathered()
         style = properties["pStyle"].said() or self._styles.usual
         self._runs.gather(paragraph, self._styles.usual_run | self._styles[style].run, gathered)
         runs = [(text, font_of(settings)) for text, settings in gathered.runs]
@@ -95,7 +98,8 @@ class Blocks:
         end = row["trPr"]["gridBefore"].number() or 0
         for cell in cells_of(row):
             properties = cell["tcPr"]
-            first, end = end, end + (properties["gridSpan"].number() or 1)
+            first = end
+            end = end + (properties["gridSpan"].number() or 1)
             if end > MOST_COLUMNS:
                 raise too_large()
             runs = list(self._lines(NONE if properties["cellDel"] else cell))[1:]
@@ -137,7 +141,8 @@ def read_docx_tables(package: Package, main: str) -> Opened:
         FileUnreadable: The document has no table, or is damaged or too large.
     """
     body, styles, numbering = open_body(package, main)
-    tables, collector = _with_context(Blocks(styles, numbering).read(body)), Collector()
+    tables = _with_context(Blocks(styles, numbering).read(body))
+    collector = Collector()
     if not tables:
         raise not_a_list("document")
     return Opened([_sheet(f"Table {number}", rows, collector) for number, rows in enumerate(tables, 1)])
@@ -150,7 +155,8 @@ def _with_context(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
     previous: WordTable = []  # the rows of the latest sheet, without its paragraphs
     for block in blocks:
         if isinstance(block, TableCell):
-            between += [] if _PAGE_NUMBER.fullmatch(block.text) else [[block]]
+            if not _PAGE_NUMBER.fullmatch(block.text):
+                between.append([block])
             continue
         if sheets:
             notes = list(takewhile(_is_footer, between))
