@@ -27,9 +27,9 @@ class _MovedModules:
         self._targets: dict[str, str] = {}
         for line in table.splitlines():
             if not line.startswith("#"):
-                old, new = line.split()
-                package, _, module = old.rpartition(".")
-                self._targets[f"{self._present_path(package)}.{module}"] = new
+                old_path, new_path = line.split()
+                package, _, module = old_path.rpartition(".")
+                self._targets[f"{self._present_path(package)}.{module}"] = new_path
 
     def find_spec(self, name: str, _path: Sequence[str] | None, _target: ModuleType | None = None) -> ModuleSpec | None:
         if not name.startswith(("workflows.", "web.")):
@@ -37,10 +37,10 @@ class _MovedModules:
         if self._targets.get(name) == _DISSOLVED:
             return ModuleSpec(name, None, is_package=True)
         path = self._present_path(name)
-        present = importlib.util.find_spec(path) if path != name else None
-        if present is None:
+        present_spec = importlib.util.find_spec(path) if path != name else None
+        if present_spec is None:
             return None
-        return ModuleSpec(name, _AliasLoader(present, self), origin=present.origin)
+        return ModuleSpec(name, _AliasLoader(present_spec, self), origin=present_spec.origin)
 
     def protect_names(self, old_package: str, package: ModuleType) -> None:
         """Keep a function of the package from being replaced when a module of the same name is imported.
@@ -63,7 +63,7 @@ class _MovedModules:
 
 
 class _AliasLoader(SourceFileLoader):
-    """Answers an import with the module under its present path, so that both paths share one module."""
+    """Loads a moved module from its present path, so that the old and new paths share one module object."""
 
     def __init__(self, present: ModuleSpec, finder: _MovedModules) -> None:
         super().__init__(present.name, str(present.origin))
@@ -76,7 +76,7 @@ class _AliasLoader(SourceFileLoader):
         return module
 
     def exec_module(self, module: ModuleType) -> None:  # type: ignore[explicit-override]
-        module.__spec__ = self._present  # Python has just replaced it with that of the old path.
+        module.__spec__ = self._present  # Python has just overwritten `__spec__` with the spec of the old path.
 
     def get_code(self, fullname: str) -> CodeType | None:  # type: ignore[explicit-override]  # noqa: ARG002
         """Return the code that `python -m` runs."""

@@ -1,4 +1,4 @@
-"""Plugs the domain into the engine: the declarations of the areas, and the ports that have one implementation."""
+"""Configures the engine for the planning domain, with the areas' declarations and the engine's ports."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ AREAS: Final[tuple[Area, ...]] = (
     PARTICIPATION,
     ADMINISTRATION,
 )
-"""The areas that contribute something, from the lowest layer to the highest."""
+"""The areas that contribute to the engine, from the lowest layer to the highest."""
 _PLANNING_AREAS: Final = tuple(area for area in AREAS if isinstance(area, PlanningArea))
 
 BINDINGS: Final = in_order(binding for area in _PLANNING_AREAS for binding in area.bindings)
@@ -105,23 +105,28 @@ UNDO_COMMANDS: Final = tuple(command for area in AREAS for command in area.comma
 _BINDINGS_ORDER: Final = 80
 """The position among the planning listeners at which the effects of all bindings run."""
 
-# A plan may be handed in long before the bundle that takes it, a province's input long before the cluster listens.
+# Messages must be kept this long, because a plan may be submitted long before its review batch opens, and a province
+# may send its input long before the cluster waits for it.
 MESSAGES_LIVE = dt.timedelta(days=730)
 
 
 def _connect_areas() -> None:
+    """Register the commands of every area and connect its hook implementations."""
     for area in AREAS:
         register(*area.commands)
         for provider in area.provides:
             provider.hook.connect(provider.implementation)
 
 
-# Commands and hooks belong to the process, so they also serve an engine that this module has not opened.
+# Commands and hooks are global to the Python process, so they also serve engines that are opened elsewhere.
 _connect_areas()
 
 
 def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -> EngineConfig:
-    """Return the engine's settings for Thailand's planning; events named in `outbox` are kept for sending too."""
+    """Return the engine's settings for Thai planning.
+
+    The events named in `outbox` are also stored for delivery. `patience` is the database timeout.
+    """
     return EngineConfig(
         zone=BANGKOK,
         message_time_to_live=MESSAGES_LIVE,
@@ -134,11 +139,12 @@ def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -
 
 
 def known_work() -> list[str]:
-    """Return the types of work that service tasks may name."""
+    """Return the job types that service tasks may use."""
     return sorted(_handlers(KnownParties()))
 
 
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
+    """Collect the task handlers of all planning areas by job type."""
     handlers: HandlerTable = {}
     for area in _PLANNING_AREAS:
         handlers = area.handlers(handlers, parties)
@@ -152,7 +158,7 @@ def _is_from_paper(session: Session, task_id: str) -> bool:
 
 
 def rules() -> tuple[DefinitionRule, ...]:
-    """Return what the deploy gate asks of diagrams beside the engine's own rules."""
+    """Return the rules that a diagram must pass at deployment, in addition to the engine's own."""
     return definition_rules(roles=ROLES, handlers=known_work(), contracts=CONTRACTS)
 
 
@@ -166,16 +172,16 @@ def open_engine(
     duties: Sequence[Duty] = (),
     patience: dt.timedelta | None = None,
 ) -> ProcessEngine:
-    """Open the engine with the whole domain plugged in; a new database gets the country and its holidays.
+    """Open the engine with the whole planning domain. A new database gets Thailand's units and holidays.
 
     Args:
         url: `sqlite://` (in memory), `sqlite:///file.db` or `postgresql://…`.
-        clock: The source of time; the system's, unless given.
-        migrate: Bring an older database to this version.
+        clock: The source of the current time. The default is the system clock.
+        migrate: Upgrade an older database to this version.
         deploy: Deploy the shipped processes that are new or changed; customised versions stay in force.
-        outbox: Names of events that are kept for sending too (e.g. "TaskCompleted").
-        duties: The host's own, beside those of the domain.
-        patience: How long a server may take for each answer; however long it takes, unless given.
+        outbox: Names of the events that are also stored for delivery, such as "TaskCompleted".
+        duties: The host application's scheduled jobs, in addition to those of the domain.
+        patience: The timeout for each response of the database server. By default there is none.
 
     Raises:
         DatabaseUnavailable: The database does not answer, or is older and `migrate` was not given.
@@ -227,7 +233,7 @@ def open_with(
     outbox: Collection[str] = (),
     patience: dt.timedelta | None = None,
 ) -> ProcessEngine:
-    """Open an engine with the planning processes and only these other parts, so that a part can be tested alone."""
+    """Open an engine with the planning processes and only the given components, to test a part alone."""
     from engine import ProcessEngine
 
     for subscribe in in_order(listener for area in AREAS for listener in area.session_listeners):
@@ -243,7 +249,7 @@ def open_with(
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,
-        inverses={work: inverse for area in _PLANNING_AREAS for work, inverse in area.inverses.items()},
+        inverses={job_type: inverse for area in _PLANNING_AREAS for job_type, inverse in area.inverses.items()},
         rules=definition_rules(roles=roles, handlers=handlers, contracts=CONTRACTS),
         change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
@@ -264,43 +270,43 @@ def open_with(
 
 
 def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[Deployment]:
-    """Deploy the shipped processes, except those that the office has customised; the same bytes make no version."""
+    """Deploy the shipped processes, except customised ones. Unchanged files create no new version."""
     results = upgrade_all(engine, actor=actor)
     adopt_running_cases(engine, BINDINGS)
     return [result for result in results if isinstance(result, Deployment)]
 
 
 def deploy_missing(engine: ProcessEngine) -> int:
-    """Deploy those shipped processes that no version is there of, whatever others have become; returns how many."""
+    """Deploy the shipped processes that have no version yet, and return how many were deployed."""
     with engine.unit_of_work() as uow:
         return sum(deploy_if_missing(uow, process_id, bundle) for process_id in SHIPPED)
 
 
 def is_prepared(engine: ProcessEngine) -> bool:
-    """Tell whether a database knows the country."""
+    """Return whether the database already contains the national unit, which `prepare` creates."""
     with engine.reading() as read:
         return read.session.get(Unit, NATION) is not None
 
 
 def prepare(engine: ProcessEngine) -> None:
-    """Write the units with their positions and the holidays; what is there already stays as it is."""
+    """Create the units, their positions and the holidays. Existing records stay unchanged."""
     with engine.unit_of_work() as uow:
         seed_units(uow.session)
         seed_holidays(uow.session, uow.now)
 
 
 def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> list[UnitOfCycle]:
-    """Return provinces and clusters as a cycle takes them, with the clusters of that moment.
+    """Describe provinces and clusters for a planning cycle, with the cluster memberships at the given time.
 
     Raises:
         UnknownUnit: There is no unit with such a code.
-        CycleRefused: One is neither a province nor a cluster.
+        CycleRefused: A unit is neither a province nor a cluster.
     """
     return [unit_of_cycle(session, code, at) for code in codes]
 
 
 def recounting() -> Recounting:
-    """Return the duty that moves open due dates after a change of the calendar."""
+    """Return the scheduled job that recalculates open due dates after the holiday calendar changes."""
     return calendar_recount()
 
 

@@ -1,4 +1,4 @@
-"""What the administration area contributes to the engine."""
+"""Declares the commands that the administration area adds to the engine."""
 
 from __future__ import annotations
 

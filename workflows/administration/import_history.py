@@ -27,8 +27,8 @@ class AppliedImport(NamedTuple):
 def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
     """Return the newest imports."""
     query = select(StoredImport).where(StoredImport.applied_at.is_not(None)).order_by(StoredImport.id.desc())
-    found = session.scalars(query.limit(limit)).all()
-    by_target = {(stored.kind, stored.scope): stored for stored in found}
+    imports = session.scalars(query.limit(limit)).all()
+    by_target = {(stored.kind, stored.scope): stored for stored in imports}
     targets = {key: undo_command(stored).target_key(session, stored) for key, stored in by_target.items()}
     return [
         AppliedImport(
@@ -40,5 +40,5 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
             one.person_id,
             one.applied_at or one.changed_at,
         )
-        for one in found
+        for one in imports
     ]

@@ -1,4 +1,4 @@
-"""Who may open what, for auditors and administrators: the access table as a page."""
+"""A page that shows auditors and administrators which roles may use each route."""
 
 from __future__ import annotations
 

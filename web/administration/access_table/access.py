@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for this package, which give the expected response of each route for each role."""
 
 from __future__ import annotations
 
@@ -17,4 +17,4 @@ from web.core.permissions.access_terms import (
 ROUTES: Final = under(
     "administration",
     Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
-)  # fmt: skip
+)

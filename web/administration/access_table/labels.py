@@ -1,4 +1,4 @@
-"""The words of the access table: answers, objects, rooms, and sets of roles by the names of their groups."""
+"""Labels for the access table's responses, objects, headings and groups of roles."""
 
 from __future__ import annotations
 
@@ -90,24 +90,24 @@ _BESIDE: Final[dict[str, LazyString]] = {
 
 
 def standings() -> dict[str, str]:
-    """Return everybody whom the table knows, in words."""
+    """Return the label of each user category: the roles, and special cases such as anonymous users."""
     return {code: _name(code) for code in (*ROLES, *_BESIDE)}
 
 
 def who_words(standings: Collection[str]) -> str:
-    """Return a set of standings in words: groups by their names, with exceptions, the others one by one."""
-    left, words = set(standings), []
-    whole = next((name for members, name in _GROUPS if members == left), None)
-    if whole is not None:
-        return str(whole)
+    """Describe a set of user categories, using group names with exceptions where possible."""
+    remaining, labels = set(standings), []
+    group_name = next((name for members, name in _GROUPS if members == remaining), None)
+    if group_name is not None:
+        return str(group_name)
     for members, name in _GROUPS:
-        missing = members - left
-        if not members & left or len(missing) > MOST_MISSING or len(missing) >= len(members & left):
+        missing = members - remaining
+        if not members & remaining or len(missing) > MOST_MISSING or len(missing) >= len(members & remaining):
             continue
-        words.append(_except(str(name), missing))
-        left -= members
-    words += [_name(code) for code in (*ROLES, *_BESIDE) if code in left]
-    return ", ".join(words)
+        labels.append(_except(str(name), missing))
+        remaining -= members
+    labels += [_name(code) for code in (*ROLES, *_BESIDE) if code in remaining]
+    return ", ".join(labels)
 
 
 def _except(name: str, missing: Collection[str]) -> str:

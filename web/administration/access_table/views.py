@@ -1,4 +1,4 @@
-"""Shows the access table in words, grouped by package, either in full or for one role."""
+"""Shows the access table, grouped by heading, either in full or for one role."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ blueprint = Blueprint("rights", __name__)
 
 @dataclass(frozen=True, slots=True)
 class ShownAnswer:
-    """An answer with those who get it."""
+    """A response of a route, and a description of the users who get it."""
 
     answer: Answer
     text: LazyString
@@ -34,7 +34,7 @@ class ShownAnswer:
 
 @dataclass(frozen=True, slots=True)
 class ShownLine:
-    """One object with its answers."""
+    """The responses that a route gives for one kind of object."""
 
     thing: LazyString
     answers: Sequence[ShownAnswer]
@@ -42,7 +42,7 @@ class ShownLine:
 
 @dataclass(frozen=True, slots=True)
 class ShownPage:
-    """One address with one method."""
+    """One URL and HTTP method in the access table, with its rules."""
 
     method: str
     address: str
@@ -53,7 +53,7 @@ class ShownPage:
 
 @dataclass(frozen=True, slots=True)
 class Room:
-    """The addresses of one room."""
+    """The routes under one heading."""
 
     code: str
     name: LazyString
@@ -61,7 +61,7 @@ class Room:
 
 
 def addresses() -> dict[tuple[str, str], str]:
-    """Return the address of each method and endpoint of the running application."""
+    """Return the application's URL patterns by HTTP method and endpoint."""
     return {
         (method, rule.endpoint): rule.rule
         for rule in current_app.url_map.iter_rules()
@@ -75,11 +75,11 @@ def sorted_by_heading(routes: Sequence[Route]) -> tuple[Route, ...]:
     return tuple(route for heading in HEADINGS for route in routes if route.heading == heading)
 
 
-def rooms(routes: Sequence[Route], places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
-    """Group sorted routes by heading. With `who`, show only the responses for that role."""
+def rooms(routes: Sequence[Route], urls: Mapping[tuple[str, str], str], who: str) -> list[Room]:
+    """Group sorted routes by heading. If `role` is given, show only the responses for that role."""
     return [
-        Room(code, HEADINGS[code], [_page(route, places, who) for route in inside])
-        for code, inside in groupby(routes, lambda route: route.heading)
+        Room(code, HEADINGS[code], [_page(route, urls, who) for route in section_routes])
+        for code, section_routes in groupby(routes, lambda route: route.heading)
     ]
 
 
@@ -97,22 +97,22 @@ def _page(route: Route, places: Mapping[tuple[str, str], str], who: str) -> Show
         places.get((route.method, route.endpoint), ""),
         route.does,
         route.trace,
-        [ShownLine(THINGS[line.thing], _answers(line, who)) for line in route.lines],
+        [ShownLine(THINGS[rule.thing], _answers(rule, who)) for rule in route.lines],
     )
 
 
-def _answers(line: Line, who: str) -> list[ShownAnswer]:
-    if who:
-        answer = line.answer(who)
+def _answers(rule: Line, role: str) -> list[ShownAnswer]:
+    if role:
+        answer = rule.answer(role)
         return [ShownAnswer(answer, ANSWERS[answer], "")]
-    found: dict[Answer, set[str]] = {}
-    for standing in EVERYBODY:
-        found.setdefault(line.answer(standing), set()).add(standing)
-    # That nobody who has not signed in gets further is said once, above the table.
+    categories_by_answer: dict[Answer, set[str]] = {}
+    for category in EVERYBODY:
+        categories_by_answer.setdefault(rule.answer(category), set()).add(category)
+    # Responses that only anonymous users get are omitted, because a note above the table covers them.
     return [
-        ShownAnswer(answer, ANSWERS[answer], who_words(found[answer]))
+        ShownAnswer(answer, ANSWERS[answer], who_words(categories_by_answer[answer]))
         for answer in Answer
-        if answer in found and found[answer] != {ANONYMOUS}
+        if answer in categories_by_answer and categories_by_answer[answer] != {ANONYMOUS}
     ]
 
 
@@ -120,19 +120,19 @@ def _answers(line: Line, who: str) -> list[ShownAnswer]:
 @oversees
 def index() -> str:
     """Show one page of the table, for all roles or for the one that the query names."""
-    known = standings()
-    asked = request.args.get("who", "")
-    who = asked if asked in known else ""
+    categories = standings()
+    requested_category = request.args.get("who", "")
+    role = requested_category if requested_category in categories else ""
     routes = sorted_by_heading(expected_routes())
     page = offset_page("page", len(routes), size=ROUTES_PER_PAGE)
     return render_template(
         "rights/index.html",
-        rooms=rooms(page.slice(routes), addresses(), who),
+        rooms=rooms(page.slice(routes), addresses(), role),
         pagination=page,
         headings=HEADINGS,
         first_pages=first_pages(routes),
-        standings=known,
-        who=who,
+        standings=categories,
+        who=role,
         may_appoint=may("appoint", current_user.actor.groups),
         routes=len(routes),
         lines=sum(len(route.lines) for route in routes),

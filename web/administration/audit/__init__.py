@@ -1,4 +1,4 @@
-"""The auditor's own pages: all histories, who read which file, what was done with accounts; the proof of the trail."""
+"""The auditors' pages, which search the process histories and other logs and verify the audit log."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for this package, which give the expected response of each route for each role."""
 
 from __future__ import annotations
 
@@ -29,4 +29,4 @@ ROUTES: Final = under(
     Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
     Route("GET", "audit.progress", _l("Verification progress"), page_lines(AUDITORS)),
     Route("POST", "audit.export", _l("Export the whole history"), page_lines(AUDITORS)),
-)  # fmt: skip
+)

@@ -1,4 +1,4 @@
-"""The registers beside the histories: who read which file, and what was done with accounts."""
+"""Searches the file access log and the account activity log for the audit pages."""
 
 from __future__ import annotations
 
@@ -53,62 +53,67 @@ ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
 }
 
 
-def _readings(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    wanted = select(FileRead, Document.plan_key).join(Document, Document.id == FileRead.document_id)
-    wanted = wanted.where(*asked.days(FileRead.at))
-    if asked.names_plans:
-        wanted = wanted.where(FileRead.document_id.in_(asked.plans().with_only_columns(Document.id).correlate(None)))
-    if asked.person:
-        wanted = wanted.where(FileRead.person_id == asked.person)
-    if asked.act:
-        wanted = wanted.where(FileRead.way == asked.act)
-    if place := numbers_in(before, 1):
-        wanted = wanted.where(FileRead.id < place[0])
-    rows = read.session.execute(wanted.order_by(FileRead.id.desc()).limit(limit)).all()
-    names = directory().names_then(read.session, {one.person_id for one, _key in rows})
+def _readings(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    query = select(FileRead, Document.plan_key).join(Document, Document.id == FileRead.document_id)
+    query = query.where(*criteria.days(FileRead.at))
+    if criteria.names_plans:
+        query = query.where(FileRead.document_id.in_(criteria.plans().with_only_columns(Document.id).correlate(None)))
+    if criteria.person:
+        query = query.where(FileRead.person_id == criteria.person)
+    if criteria.act:
+        query = query.where(FileRead.way == criteria.act)
+    if cursor := numbers_in(before, 1):
+        query = query.where(FileRead.id < cursor[0])
+    rows = read.session.execute(query.order_by(FileRead.id.desc()).limit(limit)).all()
+    names = directory().names_then(read.session, {file_read.person_id for file_read, _key in rows})
     titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one, _key in rows}}
     plans = composition().panels.subjects(read, sorted({key for _one, key in rows}))
     holding = editions_holding(read.session, {one.document_id for one, _key in rows})
     editions = {file: [_("Edition %(number)s", number=", ".join(map(str, all_)))] for file, all_ in holding.items()}
     return [
         Found(
-            place=str(one.id),
-            at=one.at,
-            act=f"{_WAYS[one.way]}: {one.name}",
-            who=" · ".join(filter(None, (names.at(one.person_id, one.at) or one.person_id, titles[one.capacity]))),
+            place=str(file_read.id),
+            at=file_read.at,
+            act=f"{_WAYS[file_read.way]}: {file_read.name}",
+            who=" · ".join(
+                filter(
+                    None,
+                    (names.at(file_read.person_id, file_read.at) or file_read.person_id, titles[file_read.capacity]),
+                )
+            ),
             about=plans[key].title,
             url=plans[key].url,
-            facts=editions.get((one.document_id, one.name, one.sha256), ()),
-            proof=f"SHA-256 {one.sha256}",
+            facts=editions.get((file_read.document_id, file_read.name, file_read.sha256), ()),
+            proof=f"SHA-256 {file_read.sha256}",
         )
-        for one, key in rows
+        for file_read, key in rows
     ]
 
 
-def _account_acts(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    wanted = select(AccountAct).where(*asked.days(AccountAct.at))
-    if asked.person:
-        named = (AccountAct.person_id, AccountAct.actor, AccountAct.approved_by)
-        wanted = wanted.where(or_(*(column == asked.person for column in named)))
-    if asked.act:
-        wanted = wanted.where(AccountAct.kind == asked.act)
-    if place := numbers_in(before, 1):
-        wanted = wanted.where(AccountAct.id < place[0])
-    rows = read.session.scalars(wanted.order_by(AccountAct.id.desc()).limit(limit)).all()
-    people = {person for one in rows for person in (one.person_id, one.actor, one.approved_by)}
+def _account_acts(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    query = select(AccountAct).where(*criteria.days(AccountAct.at))
+    if criteria.person:
+        person_columns = (AccountAct.person_id, AccountAct.actor, AccountAct.approved_by)
+        query = query.where(or_(*(column == criteria.person for column in person_columns)))
+    if criteria.act:
+        query = query.where(AccountAct.kind == criteria.act)
+    if cursor := numbers_in(before, 1):
+        query = query.where(AccountAct.id < cursor[0])
+    rows = read.session.scalars(query.order_by(AccountAct.id.desc()).limit(limit)).all()
+    people = {person for action in rows for person in (action.person_id, action.actor, action.approved_by)}
     names = directory().names_then(read.session, people)
     return [
         Found(
-            place=str(one.id),
-            at=one.at,
-            act=str(ACCOUNT_ACTS[one.kind]),
-            who=_who(one, names),
-            about=names.at(one.person_id, one.at) or one.person_id,
-            url=url_for("staffing.person", person_id=one.person_id),
-            comment=one.reason,
-            facts=[_use_in_words(read.session, one)] if one.kind in USE_OF else (),
+            place=str(action.id),
+            at=action.at,
+            act=str(ACCOUNT_ACTS[action.kind]),
+            who=_who(action, names),
+            about=names.at(action.person_id, action.at) or action.person_id,
+            url=url_for("staffing.person", person_id=action.person_id),
+            comment=action.reason,
+            facts=[_use_in_words(read.session, action)] if action.kind in USE_OF else (),
         )
-        for one in rows
+        for action in rows
     ]
 
 
@@ -118,7 +123,10 @@ def _use_in_words(session: Session, slip: AccountAct) -> str:
 
 
 def _used_at(session: Session, slip: AccountAct) -> dt.datetime | None:
-    """Return when a slip was used; of one that is older than such records its link tells, as long as that is kept."""
+    """Return when a printed sign-in slip was used, or None if no use is recorded.
+
+    For a slip from before uses were logged, the time comes from its one-time link, as long as that is stored.
+    """
     later = select(AccountAct).where(AccountAct.person_id == slip.person_id, AccountAct.id > slip.id)
     later = later.where(AccountAct.kind.in_([slip.kind, USE_OF[slip.kind]]))
     following = session.scalar(later.order_by(AccountAct.id).limit(1))
@@ -129,13 +137,20 @@ def _used_at(session: Session, slip: AccountAct) -> dt.datetime | None:
     return session.scalar(link.order_by(OneTimeLink.id).limit(1))
 
 
-def _who(act: AccountAct, names: NamesThen) -> str:
-    who = by_command(act.operator) if act.actor == SYSTEM.id else names.both(act.actor, act.approved_by, act.at)
-    return as_maker(act.kind, who)
+def _who(action: AccountAct, names: NamesThen) -> str:
+    actor_label = (
+        by_command(action.operator)
+        if action.actor == SYSTEM.id
+        else names.both(action.actor, action.approved_by, action.at)
+    )
+    return as_maker(action.kind, actor_label)
 
 
 def as_maker(kind: str, who: str) -> str:
-    """Return who stands behind an act; of a link that was used it is only known who made or redirected it."""
+    """Describe who is responsible for an account action.
+
+    For the use of a link, the log knows only who created the link or changed its email address.
+    """
     if kind == Deed.READDRESSED_USED:
         return str(_("The address was changed by: %(who)s", who=who))
     return str(_("The slip was made by: %(who)s", who=who)) if kind in USE_OF.values() else who
@@ -145,13 +160,13 @@ READINGS: Final = Register(
     endpoint="audit.files",
     title=_l("File access log"),
     of_plans=True,
-    acts=lambda: [(str(way), str(words)) for way, words in _WAYS.items()],
+    acts=lambda: [(str(access_kind), str(label)) for access_kind, label in _WAYS.items()],
     find=_readings,
 )
 ACCOUNTS: Final = Register(
     endpoint="audit.accounts",
     title=_l("Account activity"),
     of_plans=False,
-    acts=lambda: [(str(kind), str(words)) for kind, words in ACCOUNT_ACTS.items()],
+    acts=lambda: [(str(kind), str(label)) for kind, label in ACCOUNT_ACTS.items()],
     find=_account_acts,
 )

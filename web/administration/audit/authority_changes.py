@@ -1,4 +1,4 @@
-"""The register of who changed other people's authority.
+"""The auditor's log of who changed other people's authority.
 
 It lists appointments, acting orders, absences, the creation and revocation of service accounts, and the other changes
 of authority that need two-person approval.
@@ -62,7 +62,7 @@ _KINDS: Final[Mapping[str, LazyString]] = {
     "change": _l("Later change, end or cancellation of a term"),
     "scope": _l("Unit that this installation serves"),
     "service_account": _l("Service accounts"),
-    **{act: ACTS[act] for act in _OTHER_ACTS},
+    **{action: ACTS[action] for action in _OTHER_ACTS},
 }
 _HOWS: Final[Mapping[How, LazyString]] = {
     How.DAYS: _l("Term dates changed"),
@@ -72,7 +72,7 @@ _HOWS: Final[Mapping[How, LazyString]] = {
     How.CALLED_OFF: _l("Cancelled entirely"),
     How.SUBSTITUTE: _l("Substitute changed"),
 }
-# Lines of one moment are ordered by table, then by id.
+# Entries with the same time are ordered by their table's index here (its rank), and then by ID.
 _TABLES: Final = (Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange, KeyChange)
 _DONE: Final = ChangeRequest.state == RequestState.APPROVED
 _CHANGED_A_TERM: Final = or_(
@@ -84,29 +84,34 @@ _CHANGED_A_TERM: Final = or_(
 def account_entries(
     read: Reading, asked: Asked, place: Sequence[int] | None, limit: int, *, first_rank: int
 ) -> Iterator[Found]:
-    """Yield up to `limit` entries of each kind before `place`, which is a time, a kind's rank and an id."""
-    for rank, (label, when, by, approver) in enumerate(_EVENTS, first_rank):
-        people = [by] if approver is None else [by, approver]
-        query = select(ServiceAccount, when, *people).where(when.is_not(None), *asked.days(when))
+    """Yield up to `limit` creations and up to `limit` revocations of service accounts.
+
+    Only entries before `cursor` are included. The cursor consists of a time, a rank and an ID.
+    """
+    for rank, (label, time_column, author_column, approver_column) in enumerate(_EVENTS, first_rank):
+        person_columns = [author_column] if approver_column is None else [author_column, approver_column]
+        query = select(ServiceAccount, time_column, *person_columns).where(
+            time_column.is_not(None), *asked.days(time_column)
+        )
         query = query.outerjoin(ChangeRequest, ChangeRequest.id == ServiceAccount.request_id)
         if asked.person:
-            query = query.where(or_(*(column == asked.person for column in people)))
+            query = query.where(or_(*(column == asked.person for column in person_columns)))
         if place:
             moment = moment_at(place[0])
-            query = query.where(when < moment if rank > place[1] else when <= moment)
-            query = query.where(or_(when < moment, ServiceAccount.id < place[2])) if rank == place[1] else query
-        rows = read.session.execute(query.order_by(when.desc(), ServiceAccount.id.desc()).limit(limit)).all()
+            query = query.where(time_column < moment if rank > place[1] else time_column <= moment)
+            query = query.where(or_(time_column < moment, ServiceAccount.id < place[2])) if rank == place[1] else query
+        rows = read.session.execute(query.order_by(time_column.desc(), ServiceAccount.id.desc()).limit(limit)).all()
         names = directory().names_then(read.session, {person for row in rows for person in row[2:] if person})
-        for account, at, author, *second in rows:
+        for account, at, author, *approvers in rows:
             if author.startswith(OPERATOR_PREFIX):
-                who = by_command(author.removeprefix(OPERATOR_PREFIX))
+                actor_label = by_command(author.removeprefix(OPERATOR_PREFIX))
             else:
-                who = names.both(author, second[0], at) if any(second) else names.shown(author, at)
+                actor_label = names.both(author, approvers[0], at) if any(approvers) else names.shown(author, at)
             yield Found(
                 place=f"{ticks_of(at)}-{rank}-{account.id}",
                 at=at,
                 act=str(label),
-                who=who,
+                who=actor_label,
                 about=account.name,
                 url=url_for("service_accounts.index", before=account.id + 1),
                 facts=[
@@ -117,42 +122,51 @@ def account_entries(
             )
 
 
-def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    place = numbers_in(before, 3)
+def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    """Merge the matching records of all tables into one page of results, newest first."""
+    cursor = numbers_in(before, 3)
 
-    def page(table: type[Row], at: QueryableAttribute[Any], *wanted: ColumnElement[bool]) -> Sequence[Row]:
-        found = select(table).where(*wanted, *asked.days(at))
-        if place:
-            moment, rank = moment_at(place[0]), _TABLES.index(table)
-            found = found.where(at < moment if rank > place[1] else at <= moment)
-            found = found.where(or_(at < moment, table.id < place[2])) if rank == place[1] else found
-        return read.session.scalars(found.order_by(at.desc(), table.id.desc()).limit(limit)).all()
+    def load_page(table: type[Row], at: QueryableAttribute[Any], *conditions: ColumnElement[bool]) -> Sequence[Row]:
+        query = select(table).where(*conditions, *criteria.days(at))
+        if cursor:
+            moment, rank = moment_at(cursor[0]), _TABLES.index(table)
+            query = query.where(at < moment if rank > cursor[1] else at <= moment)
+            query = query.where(or_(at < moment, table.id < cursor[2])) if rank == cursor[1] else query
+        return read.session.scalars(query.order_by(at.desc(), table.id.desc()).limit(limit)).all()
 
     terms: list[Holding | ActingOrder] = []
-    if asked.act in {"", "appoint"}:
-        terms += page(Holding, Holding.recorded_at, *_naming(Holding, asked.person))
-    if asked.act in {"", "acting_order"}:
-        terms += page(ActingOrder, ActingOrder.recorded_at, *_naming(ActingOrder, asked.person))
-    acts = [act for act in _OTHER_ACTS if asked.act in {"", act}]
-    by = [_took_part(asked.person)] if asked.person else []
-    if not asked.act:  # what has changed a term stands as that change
-        by.append(or_(ChangeRequest.act != "dismiss", ~_CHANGED_A_TERM))
-    others = page(ChangeRequest, ChangeRequest.answered_at, _DONE, ChangeRequest.act.in_(acts), *by)
-    theirs = [or_(Absence.person_id == asked.person, Absence.substitute_id == asked.person)] if asked.person else []
-    absences = page(Absence, Absence.recorded_at, *theirs) if asked.act in {"", "absence"} else []
-    changed = _changing(asked.person)
-    records = page(Correction, Correction.recorded_at, is_change(), *changed) if asked.act in {"", "change"} else []
-    people = {one.person_id or "" for rows in (terms, absences, records) for one in rows}
+    if criteria.act in {"", "appoint"}:
+        terms += load_page(Holding, Holding.recorded_at, *_naming(Holding, criteria.person))
+    if criteria.act in {"", "acting_order"}:
+        terms += load_page(ActingOrder, ActingOrder.recorded_at, *_naming(ActingOrder, criteria.person))
+    actions = [action for action in _OTHER_ACTS if criteria.act in {"", action}]
+    request_conditions = [_took_part(criteria.person)] if criteria.person else []
+    if not criteria.act:  # A dismissal that changed a term is already listed as that change.
+        request_conditions.append(or_(ChangeRequest.act != "dismiss", ~_CHANGED_A_TERM))
+    requests = load_page(
+        ChangeRequest, ChangeRequest.answered_at, _DONE, ChangeRequest.act.in_(actions), *request_conditions
+    )
+    theirs = (
+        [or_(Absence.person_id == criteria.person, Absence.substitute_id == criteria.person)] if criteria.person else []
+    )
+    absences = load_page(Absence, Absence.recorded_at, *theirs) if criteria.act in {"", "absence"} else []
+    change_conditions = _changing(criteria.person)
+    records = (
+        load_page(Correction, Correction.recorded_at, is_change(), *change_conditions)
+        if criteria.act in {"", "change"}
+        else []
+    )
+    people = {row.person_id or "" for rows in (terms, absences, records) for row in rows}
     history = TermHistory(read.session, people)
-    changes = _changes(read, [history.change(one) for one in records])
-    lines = [*_terms(read, terms, history), *_others(read, others), *_absences(read, absences, history), *changes]
-    if asked.act in {"", "scope"} and not asked.person:
-        lines += map(_scope_change, page(ScopeChange, ScopeChange.at))
-    if asked.act in {"", "seal_certificate"} and not asked.person:
-        lines += map(_key_change, page(KeyChange, KeyChange.at))
-    if asked.act in {"", "service_account"}:
-        lines += account_entries(read, asked, place, limit, first_rank=len(_TABLES))
-    return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
+    changes = _changes(read, [history.change(record) for record in records])
+    results = [*_terms(read, terms, history), *_others(read, requests), *_absences(read, absences, history), *changes]
+    if criteria.act in {"", "scope"} and not criteria.person:
+        results += map(_scope_change, load_page(ScopeChange, ScopeChange.at))
+    if criteria.act in {"", "seal_certificate"} and not criteria.person:
+        results += map(_key_change, load_page(KeyChange, KeyChange.at))
+    if criteria.act in {"", "service_account"}:
+        results += account_entries(read, criteria, cursor, limit, first_rank=len(_TABLES))
+    return sorted(results, key=lambda result: numbers_in(result.place, 3) or [], reverse=True)[:limit]
 
 
 def _scope_change(row: ScopeChange) -> Found:
@@ -174,6 +188,7 @@ def _took_part(person: str) -> ColumnElement[bool]:
 
 
 def _naming(table: type[Holding | ActingOrder], person: str) -> list[ColumnElement[bool]]:
+    """Return the SQL conditions for terms that a person holds, entered or ended, or approved doing so."""
     if not person:
         return []
     begun = written_by(table.request_id, table.recorded_at, _took_part(person))
@@ -183,8 +198,9 @@ def _naming(table: type[Holding | ActingOrder], person: str) -> list[ColumnEleme
 
 
 def _changing(person: str) -> list[ColumnElement[bool]]:
-    for_two = written_by(Correction.request_id, Correction.recorded_at, _took_part(person))
-    return [or_(Correction.person_id == person, Correction.recorded_by == person, for_two)] if person else []
+    """Return the SQL conditions for changes that concern a person, or that the person made or approved."""
+    through_request = written_by(Correction.request_id, Correction.recorded_at, _took_part(person))
+    return [or_(Correction.person_id == person, Correction.recorded_by == person, through_request)] if person else []
 
 
 def _place(
@@ -223,46 +239,52 @@ def _days(days: Days) -> str:
 
 
 def _entered(term: Dated, entered: Days) -> Iterator[str]:
+    """Yield a term's dates as first entered, and its current dates if they differ."""
     yield _days(entered)
     if (entered.start, entered.end) != (term.valid_from, term.valid_to):
         yield str(_("Changed later; today: %(days)s", days=_days(days_of(term))))
 
 
 def _ended(names: NamesThen, ender: tuple[str, str], at: dt.datetime | None, reason: str) -> Iterator[str]:
+    """Yield who ended a term and why, if anybody did. `ender` is the requester and the approver."""
     if ender[0]:
-        who = _name(names, ender[0], at) if ender[0] == SYSTEM.id else with_approver(names, *ender, at)
-        yield f"{_('ended by %(who)s', who=who)} · “{reason}”"
+        actor_label = _name(names, ender[0], at) if ender[0] == SYSTEM.id else with_approver(names, *ender, at)
+        yield f"{_('ended by %(who)s', who=actor_label)} · “{reason}”"
 
 
 def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
-    records = [one.record for one in changes]
+    records = [change.record for change in changes]
     writers, operators = changers_of(read.session, records), operators_of(read.session, records)
     capacities, causes = capacities_of_changers(read.session, changes), causes_of(read.session, changes)
-    acted_as = {one: directory().capacity_title(read.session, one) for one in set(capacities)}
-    others = {days.substitute for one in changes for days in (one.before, one.after) if days}
-    others |= {one.person_id for one in causes.values()}
-    names = directory().names_then(read.session, others.union(*writers, (one.person_id or "" for one in records)))
-    positions = {one.term.position for one in changes if isinstance(one.term, Holding | ActingOrder)}
-    titles = directory().group_titles(read.session, positions | {one.position for one in causes.values()})
-    for one, writer, capacity in zip(changes, writers, capacities, strict=True):
-        at, person, term = one.record.recorded_at, one.record.person_id or "", one.term
-        where, proof = str(_KINDS["absence"]) if term else "", ""
+    capacity_titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in set(capacities)}
+    other_people = {days.substitute for change in changes for days in (change.before, change.after) if days}
+    other_people |= {appointment.person_id for appointment in causes.values()}
+    names = directory().names_then(
+        read.session, other_people.union(*writers, (record.person_id or "" for record in records))
+    )
+    positions = {change.term.position for change in changes if isinstance(change.term, Holding | ActingOrder)}
+    titles = directory().group_titles(
+        read.session, positions | {appointment.position for appointment in causes.values()}
+    )
+    for change, writer, capacity in zip(changes, writers, capacities, strict=True):
+        at, person, term = change.record.recorded_at, change.record.person_id or "", change.term
+        term_label, proof = str(_KINDS["absence"]) if term else "", ""
         if isinstance(term, Holding | ActingOrder):
-            where, proof = titles[term.position], capacity_of(term)
-        facts = [*_order(term), _before_and_after(one, names)]
-        if title := acted_as[capacity]:
+            term_label, proof = titles[term.position], capacity_of(term)
+        facts = [*_order(term), _before_and_after(change, names)]
+        if title := capacity_titles[capacity]:
             facts.append(_("Done or asked for as: %(position)s", position=title))
-        if (cause := causes.get(one.cause)) is not None:
-            whose = {"who": _name(names, cause.person_id, at), "position": titles[cause.position]}
-            facts.append(_("Cause: it follows the term of %(who)s as %(position)s", **whose))
+        if (cause := causes.get(change.cause)) is not None:
+            placeholders = {"who": _name(names, cause.person_id, at), "position": titles[cause.position]}
+            facts.append(_("Cause: it follows the term of %(who)s as %(position)s", **placeholders))
         yield Found(
-            place=_place(one.record, at),
+            place=_place(change.record, at),
             at=at,
-            act=": ".join(filter(None, (str(_HOWS[one.how]), where))),
+            act=": ".join(filter(None, (str(_HOWS[change.how]), term_label))),
             who=_who(names, writer, at, operators),
             about=_name(names, person, at),
             url=url_for("staffing.person", person_id=person),
-            comment=one.record.reason,
+            comment=change.record.reason,
             facts=facts,
             proof=proof,
         )
@@ -271,41 +293,62 @@ def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
 def _before_and_after(change: TermChange, names: NamesThen) -> str:
     record, before, after = change.record, change.before, change.after
     if before is None or after is None:
-        (said,) = as_corrected([record])
-        return f"{_('From') if said.what == 'valid_from' else _('Up to and including')}: {said.before} → {said.after}"
+        (correction,) = as_corrected([record])
+        return f"{_('From') if correction.what == 'valid_from' else _('Up to and including')}: {correction.before} → {correction.after}"
     if change.how is How.SUBSTITUTE:
-        return " → ".join(names.shown(one.substitute, record.recorded_at) for one in (before, after))
+        return " → ".join(names.shown(days.substitute, record.recorded_at) for days in (before, after))
     return f"{_days(before)} → {_days(after)}"
 
 
 def _absences(read: Reading, absences: Sequence[Absence], history: TermHistory) -> Iterator[Found]:
-    firsts = [history.entered(one) for one in absences]
-    people = {who or "" for one in absences for who in (one.person_id, one.recorded_by, one.ended_by)}
-    names = directory().names_then(read.session, people | {one.substitute for one in firsts})
-    orders = orders_of(read.session, [one.id for one in absences]) if absences else []
-    for_heads = {one.absence_id: one for one in orders if signing_kind(one.kind, one.position) != one.kind}
-    for one, entered in zip(absences, firsts, strict=True):
-        at = one.recorded_at
-        who, order = _name(names, entered.substitute, at), for_heads.get(one.id)
-        substitute = f"{who} {order_in_words(order)}" if order else _("Substitute: %(who)s", who=who)
+    original_days = [history.entered(absence) for absence in absences]
+    people = {
+        person_id or ""
+        for absence in absences
+        for person_id in (absence.person_id, absence.recorded_by, absence.ended_by)
+    }
+    names = directory().names_then(read.session, people | {days.substitute for days in original_days})
+    orders = orders_of(read.session, [absence.id for absence in absences]) if absences else []
+    orders_for_heads = {
+        order.absence_id: order for order in orders if signing_kind(order.kind, order.position) != order.kind
+    }
+    for absence, entered in zip(absences, original_days, strict=True):
+        at = absence.recorded_at
+        substitute_name, order = _name(names, entered.substitute, at), orders_for_heads.get(absence.id)
+        substitute = (
+            f"{substitute_name} {order_in_words(order)}" if order else _("Substitute: %(who)s", who=substitute_name)
+        )
         yield Found(
-            place=_place(one, at),
+            place=_place(absence, at),
             at=at,
             act=str(_KINDS["absence"]),
-            who=_name(names, one.recorded_by, at),
-            about=_name(names, one.person_id, at),
-            url=url_for("staffing.person", person_id=one.person_id),
-            comment=one.reason,
-            facts=[substitute, *_entered(one, entered), *_ended(names, (one.ended_by or "", ""), None, one.end_reason)],
+            who=_name(names, absence.recorded_by, at),
+            about=_name(names, absence.person_id, at),
+            url=url_for("staffing.person", person_id=absence.person_id),
+            comment=absence.reason,
+            facts=[
+                substitute,
+                *_entered(absence, entered),
+                *_ended(names, (absence.ended_by or "", ""), None, absence.end_reason),
+            ],
         )
 
 
-def _others(read: Reading, acts: Sequence[ChangeRequest]) -> Iterator[Found]:
-    names = directory().names_then(read.session, {who or "" for one in acts for who in (one.asked_by, one.answered_by)})
-    for one in acts:
-        at, (first, *more) = one.answered_at or one.asked_at, one.says.split("\n")
-        who = names.both(one.asked_by, one.answered_by or "", at)
-        yield Found(place=_place(one, at), at=at, act=str(_KINDS[one.act]), who=who, about=first, facts=more)
+def _others(read: Reading, requests: Sequence[ChangeRequest]) -> Iterator[Found]:
+    names = directory().names_then(
+        read.session, {person_id or "" for request in requests for person_id in (request.asked_by, request.answered_by)}
+    )
+    for request in requests:
+        at, (summary, *details) = request.answered_at or request.asked_at, request.says.split("\n")
+        actor_label = names.both(request.asked_by, request.answered_by or "", at)
+        yield Found(
+            place=_place(request, at),
+            at=at,
+            act=str(_KINDS[request.act]),
+            who=actor_label,
+            about=summary,
+            facts=details,
+        )
 
 
 def _who(names: NamesThen, writer: tuple[str, str], at: dt.datetime, operators: Mapping[dt.datetime, str]) -> str:
@@ -323,6 +366,6 @@ AUTHORITY: Final = Register(
     endpoint="audit.authority",
     title=_l("Appointments and orders"),
     of_plans=False,
-    acts=lambda: [(kind, str(words)) for kind, words in _KINDS.items()],
+    acts=lambda: [(kind, str(label)) for kind, label in _KINDS.items()],
     find=_find,
 )

@@ -18,18 +18,18 @@ from web.data.labels import area_label
 from workflows.budget.ledger.models import BudgetYear, YearEvent
 
 
-def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    query = select(YearEvent, BudgetYear).join(BudgetYear).where(*asked.days(YearEvent.recorded_at))
-    if asked.person:
-        query = query.where(YearEvent.recorded_by == asked.person)
-    if asked.act:
-        query = query.where(YearEvent.action == asked.act)
-    if place := numbers_in(before, 1):
-        query = query.where(YearEvent.id < place[0])
+def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    query = select(YearEvent, BudgetYear).join(BudgetYear).where(*criteria.days(YearEvent.recorded_at))
+    if criteria.person:
+        query = query.where(YearEvent.recorded_by == criteria.person)
+    if criteria.act:
+        query = query.where(YearEvent.action == criteria.act)
+    if cursor := numbers_in(before, 1):
+        query = query.where(YearEvent.id < cursor[0])
     rows = read.session.execute(query.order_by(YearEvent.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {event.recorded_by for event, _year in rows})
 
-    def who(event: YearEvent) -> str:
+    def describe_author(event: YearEvent) -> str:
         if event.recorded_by == SYSTEM.id:
             return str(_("System"))
         name = names.at(event.recorded_by, event.recorded_at) or event.recorded_by
@@ -40,7 +40,7 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
             place=str(event.id),
             at=event.recorded_at,
             act=str(labels.ACTIONS[event.action]),
-            who=who(event),
+            who=describe_author(event),
             about=f"{area_label(year.unit)} · {year.fiscal_year}",
             url=url_for("budget.history", year_id=year.id),
             comment=labels.detail(event),

@@ -24,49 +24,53 @@ _EDIT: Final = "measure"
 _ACTS: Final = {**CHANNELS, _EDIT: _l("Changes to measures")}
 
 
-def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    def page(table: type[Row], *wanted: ColumnElement[bool]) -> list[Row]:
-        query = select(table).where(*wanted, *asked.days(table.recorded_at))
-        if asked.person:
-            query = query.where(table.recorded_by == asked.person)
-        if place := numbers_in(before, 3):
-            moment, rank = moment_at(place[0]), _TABLES.index(table)
-            query = query.where(table.recorded_at < moment if rank > place[1] else table.recorded_at <= moment)
-            if rank == place[1]:
-                query = query.where((table.recorded_at < moment) | (table.id < place[2]))
+def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    def load_page(table: type[Row], *conditions: ColumnElement[bool]) -> list[Row]:
+        query = select(table).where(*conditions, *criteria.days(table.recorded_at))
+        if criteria.person:
+            query = query.where(table.recorded_by == criteria.person)
+        if cursor := numbers_in(before, 3):
+            moment, rank = moment_at(cursor[0]), _TABLES.index(table)
+            query = query.where(table.recorded_at < moment if rank > cursor[1] else table.recorded_at <= moment)
+            if rank == cursor[1]:
+                query = query.where((table.recorded_at < moment) | (table.id < cursor[2]))
         return list(read.session.scalars(query.order_by(table.recorded_at.desc(), table.id.desc()).limit(limit)))
 
-    rows: list[Batch | MeasureChange] = [*page(Batch, *([Batch.channel == asked.act] if asked.act else []))]
-    if asked.act in {"", _EDIT}:
-        rows += page(MeasureChange)
+    rows: list[Batch | MeasureChange] = [*load_page(Batch, *([Batch.channel == criteria.act] if criteria.act else []))]
+    if criteria.act in {"", _EDIT}:
+        rows += load_page(MeasureChange)
     rows = sorted(rows, key=_place, reverse=True)[:limit]
-    names = directory().names_then(read.session, {one.recorded_by for one in rows})
+    names = directory().names_then(read.session, {row.recorded_by for row in rows})
 
-    def who(row: Batch | MeasureChange) -> str:
+    def describe_author(row: Batch | MeasureChange) -> str:
         if row.recorded_by == SYSTEM.id:
             return by_command(row.capacity)
         name = names.at(row.recorded_by, row.recorded_at) or row.recorded_by
         return " · ".join(filter(None, (name, directory().capacity_title(read.session, row.capacity))))
 
-    return [_entry(read, row, who(row)) for row in rows]
+    return [_entry(read, row, describe_author(row)) for row in rows]
 
 
 def _place(row: Batch | MeasureChange) -> tuple[int, int, int]:
     return ticks_of(row.recorded_at), _TABLES.index(type(row)), row.id
 
 
-def _entry(read: Reading, row: Batch | MeasureChange, who: str) -> Found:
+def _entry(read: Reading, row: Batch | MeasureChange, author: str) -> Found:
     if isinstance(row, Batch):
-        act, note, facts = row.channel, row.note, [one for one in (row.source, row.file_name, row.url) if one]
+        action, note, facts = (
+            row.channel,
+            row.note,
+            [detail for detail in (row.source, row.file_name, row.url) if detail],
+        )
         measure = read.session.get_one(Measure, _first_measure_id(read, row))
     else:
-        act, note, facts = _EDIT, "", [change_text(read, row)]
+        action, note, facts = _EDIT, "", [change_text(read, row)]
         measure = read.session.get_one(Measure, row.measure_id)
     return Found(
         place="-".join(map(str, _place(row))),
         at=row.recorded_at,
-        act=str(_ACTS[act]),
-        who=who,
+        act=str(_ACTS[action]),
+        who=author,
         about=f"{area_label(measure.catalogue)} · {measure.name}",
         url=url_for("data.measure", measure_id=measure.id),
         comment=note,
@@ -75,6 +79,7 @@ def _entry(read: Reading, row: Batch | MeasureChange, who: str) -> Found:
 
 
 def _first_measure_id(read: Reading, batch: Batch) -> int | None:
+    """Return the ID of one measure that a batch affects, so that the result can link to it."""
     if batch.channel in {Channel.CHOICE, Channel.WITHDRAWAL}:
         return int(batch.reference)
     series = select(Value.series_id).where(Value.batch_id == (batch.undoes_id or batch.id)).limit(1)
@@ -85,6 +90,6 @@ DATA_CHANGES: Final = Register(
     endpoint="audit.data",
     title=_l("Data catalogue"),
     of_plans=False,
-    acts=lambda: [(str(act), str(words)) for act, words in _ACTS.items()],
+    acts=lambda: [(str(action), str(label)) for action, label in _ACTS.items()],
     find=_find,
 )

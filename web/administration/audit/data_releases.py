@@ -17,32 +17,41 @@ from workflows.data.releases.models import Release
 _ACTS: Final = {"released": _l("Data released"), "withdrawn": _l("Data withdrawn")}
 
 
-def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    wanted = select(Release).where(*asked.days(Release.recorded_at))
-    if asked.person:
-        wanted = wanted.filter_by(recorded_by=asked.person)
-    if asked.act:
-        wanted = wanted.filter_by(withdrawn=asked.act == "withdrawn")
-    if place := numbers_in(before, 1):
-        wanted = wanted.where(Release.id < place[0])
-    rows = read.session.scalars(wanted.order_by(Release.id.desc()).limit(limit)).all()
-    names = directory().names_then(read.session, {one.recorded_by for one in rows})
+def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    query = select(Release).where(*criteria.days(Release.recorded_at))
+    if criteria.person:
+        query = query.filter_by(recorded_by=criteria.person)
+    if criteria.act:
+        query = query.filter_by(withdrawn=criteria.act == "withdrawn")
+    if cursor := numbers_in(before, 1):
+        query = query.where(Release.id < cursor[0])
+    rows = read.session.scalars(query.order_by(Release.id.desc()).limit(limit)).all()
+    names = directory().names_then(read.session, {release.recorded_by for release in rows})
     titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one in rows}}
     return [
         Found(
-            place=str(one.id),
-            at=one.recorded_at,
-            act=str(_ACTS["withdrawn" if one.withdrawn else "released"]),
+            place=str(release.id),
+            at=release.recorded_at,
+            act=str(_ACTS["withdrawn" if release.withdrawn else "released"]),
             who=" · ".join(
-                filter(None, (names.at(one.recorded_by, one.recorded_at) or one.recorded_by, titles[one.capacity]))
+                filter(
+                    None,
+                    (
+                        names.at(release.recorded_by, release.recorded_at) or release.recorded_by,
+                        titles[release.capacity],
+                    ),
+                )
             ),
-            about=f"{one.title} · {one.description.publisher}",
-            url=url_for("data.measure", measure_id=one.measure_id),
-            comment=one.reason,
-            facts=[_("Values in this release: %(count)s", count=one.description.values), one.description.licence.title],
-            proof=f"SHA-256 {one.sha256}",
+            about=f"{release.title} · {release.description.publisher}",
+            url=url_for("data.measure", measure_id=release.measure_id),
+            comment=release.reason,
+            facts=[
+                _("Values in this release: %(count)s", count=release.description.values),
+                release.description.licence.title,
+            ],
+            proof=f"SHA-256 {release.sha256}",
         )
-        for one in rows
+        for release in rows
     ]
 
 
@@ -50,6 +59,6 @@ RELEASES: Final = Register(
     endpoint="audit.open_data",
     title=_l("Open data"),
     of_plans=False,
-    acts=lambda: [(act, str(words)) for act, words in _ACTS.items()],
+    acts=lambda: [(action, str(label)) for action, label in _ACTS.items()],
     find=_find,
 )

@@ -1,4 +1,4 @@
-"""What an auditor searches for: plan, person, act and days, as a form and as values."""
+"""The auditor's search form, and the criteria that it produces: plan, person, action and dates."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from workflows.plans.models import Cycle, Document
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """What was filled in; the rest is empty. `since` belongs to the time, `until` does not."""
+    """The criteria of a search. Unused ones are empty. `since` is inclusive and `until` is exclusive."""
 
     unit: str
     cycle: str
@@ -45,56 +45,56 @@ class Asked:
 
     @property
     def names_plans(self) -> bool:
-        """Whether only some plans are meant."""
+        """Whether the search is limited to the plans of a unit or cycle."""
         return bool(self.unit or self.cycle)
 
     def plans(self) -> Select[int, str, str]:
-        """Return the question for the plans that are meant: id, key, and the code of the cycle."""
+        """Return a query for the ID, key and cycle code of the matching plans."""
         found = select(Document.id, Document.plan_key, Cycle.code).join(Cycle, Cycle.id == Document.cycle_id)
         found = found.where(Document.unit == self.unit) if self.unit else found
         return found.where(Cycle.code == self.cycle) if self.cycle else found
 
     def days(self, at: QueryableAttribute[dt.datetime]) -> list[ColumnElement[bool]]:
-        """Return the conditions that a moment lies in the days that are meant."""
+        """Return the SQL conditions that limit a time column to the chosen dates."""
         return [*([at >= self.since] if self.since else []), *([at < self.until] if self.until else [])]
 
 
 def search_form(
-    read: Reading, typed: Mapping[str, Sequence[str]], acts: Sequence[tuple[str, str]], *, of_plans: bool
+    read: Reading, typed: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, of_plans: bool
 ) -> tuple[BoundForm, Asked]:
-    """Return the form as it was sent, and what it asks for where it has no errors."""
-    until = {
+    """Return the submitted form and its search criteria. The criteria apply only if the form has no errors."""
+    last_day_range = {
         "earliest": ["=first", years_away(-60)],
         "latest": years_away(1),
     }  # the end of this fiscal year may be meant
     fields = [
         *(_plan_fields(read) if of_plans else ()),
         person_field("person", _("Person"), required=False),
-        choice_field("act", _("Action type"), required=False, values=choices(acts)),
+        choice_field("act", _("Action type"), required=False, values=choices(actions)),
         date_field("first", _("From date"), required=False, within=UNTIL_TODAY),
-        date_field("last", _("To date"), required=False, within=until),
+        date_field("last", _("To date"), required=False, within=last_day_range),
     ]
-    bound = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
-    first, last = day(bound.values, "first"), day(bound.values, "last")
-    return bound, Asked(
-        unit=text(bound.values, "unit"),
-        cycle=text(bound.values, "cycle"),
-        person=text(bound.values, "person"),
-        act=text(bound.values, "act"),
+    form = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
+    first, last = day(form.values, "first"), day(form.values, "last")
+    return form, Asked(
+        unit=text(form.values, "unit"),
+        cycle=text(form.values, "cycle"),
+        person=text(form.values, "person"),
+        act=text(form.values, "act"),
         since=moment_of(first, dt.time()) if first is not None else None,
         until=moment_of(last + dt.timedelta(days=1), dt.time()) if last is not None else None,
     )
 
 
 def _plan_fields(read: Reading) -> list[dict[str, object]]:
-    """Return the choices of a plan: there are never more units than the country has, and a few cycles a year."""
+    """Return the unit and cycle fields. They need no paging, because there are few units and cycles."""
     units = unit_names(read.session, read.session.scalars(select(Document.unit).distinct()).all())
-    named = sorted(((code, unit_name(one, language=language())) for code, one in units.items()), key=_by_name)
+    unit_choices = sorted(((code, unit_name(unit, language=language())) for code, unit in units.items()), key=_by_name)
     cycles = [(code, name) for code, name in read.session.execute(select(Cycle.code, Cycle.name).order_by(Cycle.id))]
-    if not named:
+    if not unit_choices:
         return []
     return [
-        choice_field("unit", _("Plan of"), required=False, values=choices(named)),
+        choice_field("unit", _("Plan of"), required=False, values=choices(unit_choices)),
         choice_field("cycle", _("Planning cycle"), required=False, values=choices(cycles[::-1])),
     ]
 

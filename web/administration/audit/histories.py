@@ -1,4 +1,4 @@
-"""The histories of all runs as one register."""
+"""Searches the audit entries of all process instances as one log."""
 
 from __future__ import annotations
 
@@ -43,74 +43,91 @@ _OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT, LETTER_NUMBERED, 
 _WITH_HASHES: Final = (*_OF_PAPERS, RECORDED_FROM_PAPER)
 _ACTS: Final = [kind for kind in dict.fromkeys((*_OF_PAPERS, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE]
 USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_WITH_HASHES}]
-"""What is shown until an act is chosen: all but the machine's own book-keeping."""
-_MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
+"""The kinds shown when no action is chosen, which are all except the engine's internal bookkeeping."""
+_MOST_LINES: Final = 2**31 - 1  # the largest entry number that the database column can hold
 
 
-def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
-    place = numbers_in(before, 3)
-    wanted = HistoryFilter(
-        kinds=(asked.act,) if asked.act else USUAL,
-        actor=asked.person or None,
+def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+    cursor = numbers_in(before, 3)
+    history_filter = HistoryFilter(
+        kinds=(criteria.act,) if criteria.act else USUAL,
+        actor=criteria.person or None,
         with_asked=True,
-        since=asked.since,
-        until=asked.until,
-        business_keys=_keys(read, asked) if asked.names_plans else None,
-        before=(moment_at(place[0]), place[1], min(place[2], _MOST_LINES)) if place else None,
+        since=criteria.since,
+        until=criteria.until,
+        business_keys=_keys(read, criteria) if criteria.names_plans else None,
+        before=(moment_at(cursor[0]), cursor[1], min(cursor[2], _MOST_LINES)) if cursor else None,
     )
-    return told(read, read.history.search(wanted, limit=limit))
+    return told(read, read.history.search(history_filter, limit=limit))
 
 
-def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
-    """Return the runs of the plans, and of those of their cycles the lines that name them: the national review."""
+def _keys(read: Reading, criteria: Asked) -> Mapping[str, str]:
+    """Map the business keys of the matching plans and cycles to a text that their entries must contain.
+
+    The national review runs under the cycle's key. A search for one unit includes only those of the cycle's entries
+    that mention the unit's plan.
+    """
     keys: dict[str, str] = {}
-    for _id, plan_key, cycle in read.session.execute(asked.plans()):
-        keys |= {plan_key: "", cycle: json.dumps(plan_key, ensure_ascii=False) if asked.unit else ""}
+    for _id, plan_key, cycle in read.session.execute(criteria.plans()):
+        keys |= {plan_key: "", cycle: json.dumps(plan_key, ensure_ascii=False) if criteria.unit else ""}
     return keys
 
 
 def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
-    """Return lines of any runs in words."""
+    """Convert audit entries, which may belong to different instances, to search results."""
     instance_ids = {entry.instance_id for entry in entries}
-    runs = {run: replace(read.instances.get(run), variables={}) for run in instance_ids}  # variables can be large
-    of_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
+    instances = {
+        instance_id: replace(read.instances.get(instance_id), variables={}) for instance_id in instance_ids
+    }  # variables can be large
+    entries_by_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
     for entry in entries:
-        of_version[runs[entry.instance_id].definition_id].append(entry)
-    lines: dict[tuple[str, int], RunLine] = {}
-    for version, own in of_version.items():
-        names, words = element_names(read.deployments.process(version)), words_in(read.deployments.bundle(version))
-        said = run_history(
-            read, own, names, words, process_id=runs[own[0].instance_id].process_id, limit=len(own)
+        entries_by_version[instances[entry.instance_id].definition_id].append(entry)
+    descriptions: dict[tuple[str, int], RunLine] = {}
+    for version, version_entries in entries_by_version.items():
+        names, field_labels = (
+            element_names(read.deployments.process(version)),
+            words_in(read.deployments.bundle(version)),
+        )
+        version_descriptions = run_history(
+            read,
+            version_entries,
+            names,
+            field_labels,
+            process_id=instances[version_entries[0].instance_id].process_id,
+            limit=len(version_entries),
         ).lines
-        lines |= {(entry.instance_id, entry.seq): line for entry, line in zip(own, said, strict=True)}
+        descriptions |= {
+            (entry.instance_id, entry.seq): description
+            for entry, description in zip(version_entries, version_descriptions, strict=True)
+        }
     keys = [
-        (text(entry.details, "plan") if entry.kind in _OF_PAPERS else runs[entry.instance_id].business_key) or ""
+        (text(entry.details, "plan") if entry.kind in _OF_PAPERS else instances[entry.instance_id].business_key) or ""
         for entry in entries
     ]
     subjects = composition().panels.subjects(read, sorted(set(keys) - {""}))
     plans = select(Document.plan_key, Document.level).where(Document.plan_key.in_(set(keys)))
     levels = {row.plan_key: row.level for row in read.session.execute(plans)}
-    found = []
+    results = []
     for entry, key in zip(entries, keys, strict=True):
-        line, subject = lines[entry.instance_id, entry.seq], subjects.get(key)
-        where = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
-        found.append(
+        description, subject = descriptions[entry.instance_id, entry.seq], subjects.get(key)
+        location = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
+        results.append(
             Found(
                 place=f"{ticks_of(entry.at)}-{entry.instance_id}-{entry.seq}",
                 at=entry.at,
-                act=line.text,
-                who=line.who,
+                act=description.text,
+                who=description.who,
                 about=subject.title if subject else key or _("Run %(number)s", number=entry.instance_id),
                 url=(subject.url if subject else "") or url_for("processes.instance", instance_id=entry.instance_id),
-                outcome=line.outcome,
-                comment=line.comment,
-                more=line.more,
+                outcome=description.outcome,
+                comment=description.comment,
+                more=description.more,
                 facts=_facts(read, entry),
                 hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _WITH_HASHES else (),
-                proof=f"{where} · SHA-256 {entry.hash}",
+                proof=f"{location} · SHA-256 {entry.hash}",
             )
         )
-    return found
+    return results
 
 
 def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
@@ -120,14 +137,14 @@ def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
 
 
 def _papers(entry: HistoryEntry) -> Iterator[str]:
-    """Yield who has decided, and on which edition; or which files came and went after that."""
+    """Yield who decided on which edition, or which files were added and removed after a decision."""
     details = entry.details
     if after := mapping(details.get("after")):
         body = text(after, "body")
-        said = f"{labels.label(labels.BODIES, body)} · {labels.word_of(body, text(after, 'outcome'), '')}"
-        yield _("Came after the decision: %(decision)s", decision=f"{said} · {_edition(after)}")
-        yield from (_("File added: %(name)s", name=text(one, "name")) for one in rows(details.get("added")))
-        yield from (_("File removed: %(name)s", name=text(one, "name")) for one in rows(details.get("removed")))
+        decision = f"{labels.label(labels.BODIES, body)} · {labels.word_of(body, text(after, 'outcome'), '')}"
+        yield _("Came after the decision: %(decision)s", decision=f"{decision} · {_edition(after)}")
+        yield from (_("File added: %(name)s", name=text(file, "name")) for file in rows(details.get("added")))
+        yield from (_("File removed: %(name)s", name=text(file, "name")) for file in rows(details.get("removed")))
         return
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
@@ -147,15 +164,15 @@ def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
         yield f"{_('Scan of the paper')} · SHA-256 {scan}"
     if "hash" in details:
         yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
-    for name, whose in (
+    for name, file_note in (
         ("files", ""),
         (PRINTED, "" if "letter" in details else _("Printed from the content")),
         ("kept", _("With the plan as a whole")),
     ):
         for file in rows(details.get(name)):
-            said = (text(file, "name"), labels.file_role(text(file, "role"), level), whose)
-            gone = _("superseded by then") if SUPERSEDED_BY in file else ""
-            yield " · ".join([*filter(None, (*said, gone)), f"SHA-256 {text(file, 'sha256')}"])
+            parts = (text(file, "name"), labels.file_role(text(file, "role"), level), file_note)
+            superseded_note = _("superseded by then") if SUPERSEDED_BY in file else ""
+            yield " · ".join([*filter(None, (*parts, superseded_note)), f"SHA-256 {text(file, 'sha256')}"])
 
 
 HISTORIES: Final = Register(

@@ -1,4 +1,4 @@
-"""The lines of history about a plan or its cycle, read a page at a time."""
+"""Loads the audit entries of a plan or its cycle, one page at a time."""
 
 from __future__ import annotations
 
@@ -13,10 +13,13 @@ _AT_ONCE: Final = 200
 
 
 def lines_of(read: Reading, kinds: Collection[str], keys: Mapping[str, str]) -> list[HistoryEntry]:
-    """Return all lines of these kinds, the oldest first."""
-    wanted = HistoryFilter(kinds=kinds, business_keys=keys)
-    found: list[HistoryEntry] = []
-    while page := read.history.search(wanted, limit=_AT_ONCE):
-        found += page
-        wanted = replace(wanted, before=(page[-1].at, int(page[-1].instance_id), page[-1].seq))
-    return found[::-1]
+    """Return all audit entries of these kinds, oldest first.
+
+    `keys` maps each business key to a text that its entries must contain, which may be empty.
+    """
+    history_filter = HistoryFilter(kinds=kinds, business_keys=keys)
+    entries: list[HistoryEntry] = []
+    while page := read.history.search(history_filter, limit=_AT_ONCE):
+        entries += page
+        history_filter = replace(history_filter, before=(page[-1].at, int(page[-1].instance_id), page[-1].seq))
+    return entries[::-1]

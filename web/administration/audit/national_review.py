@@ -1,4 +1,4 @@
-"""What only the national review knows of a plan: how it came unsigned, which intake it missed, who told it."""
+"""Facts from the national review for a plan's audit report: unsigned submissions, missed intakes and circulars."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _WENT_ON: Final = (Outcome.SIGN, Outcome.SKIPPED)
 
 @dataclass(frozen=True, slots=True)
 class Unsigned:
-    """A submission whose signature was skipped; `missing` names the papers without which it arrived."""
+    """A submission whose signature was skipped. `missing` names the required files that it lacked."""
 
     skip: LeftOutView
     edition: int | None
@@ -36,7 +36,7 @@ class Unsigned:
 
 @dataclass(frozen=True, slots=True)
 class MissedIntake:
-    """The last closing of the intake that went without a plan."""
+    """The latest intake that closed without a plan, and the time at which that plan was submitted."""
 
     closed_at: dt.datetime
     handed_in_at: dt.datetime
@@ -44,7 +44,10 @@ class MissedIntake:
 
 @dataclass(frozen=True, slots=True)
 class Acceptance:
-    """A yes to an edition, with the signature on that edition and the last word since that was no yes."""
+    """A national body's approval of an edition, with the signature on that edition.
+
+    `since` is the latest national decision after the approval, if there is one. It is never an approval.
+    """
 
     decision: DecisionView
     signature: DecisionView | None
@@ -52,97 +55,139 @@ class Acceptance:
 
 
 def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
-    """Return each time that a plan, or the word that it stays unchanged, has left its unit without a signature."""
-    editions = {one.left_out.at: one.edition for one in page.decisions if one.body in SIGNERS and one.left_out}
-    skips = [one for one in page.left_out if one.element_id in SIGNINGS]
-    arrivals = _messages(read, page, "message_received") if skips else []
+    """Return each submission of a plan, or of a notice that it is unchanged, that was sent without a signature."""
+    editions = {
+        decision.left_out.at: decision.edition
+        for decision in page.decisions
+        if decision.body in SIGNERS and decision.left_out
+    }
+    skips = [skip for skip in page.left_out if skip.element_id in SIGNINGS]
+    received_messages = _messages(read, page, "message_received") if skips else []
 
-    def missing(skip: LeftOutView) -> list[str]:
+    def missing_files(skip: LeftOutView) -> list[str]:
         came = (
-            mapping(mapping(one.details.get("variables")).get("submission")) for one in arrivals if one.at >= skip.at
+            mapping(mapping(one.details.get("variables")).get("submission"))
+            for one in received_messages
+            if one.at >= skip.at
         )
         names = next((one.get("missing") for one in came if one and one.get("edition") == editions.get(skip.at)), None)
         return [str(name) for name in names] if isinstance(names, list) else []
 
     return [
-        Unsigned(one, editions.get(one.at), missing(one))
-        for one in skips
-        if one.at in editions or one.element_id != SIGNING
+        Unsigned(skip, editions.get(skip.at), missing_files(skip))
+        for skip in skips
+        if skip.at in editions or skip.element_id != SIGNING
     ]
 
 
 def still_unsigned(page: PlanPage, unsigned: Sequence[Unsigned]) -> Unsigned | None:
-    """Return the last of these, unless the plan was signed and handed in afterwards."""
-    signed = [one.at for one in _signatures(page)]
-    return next((one for one in reversed(unsigned) if all(at <= one.skip.at for at in signed)), None)
+    """Return the latest unsigned submission, unless the plan was signed and submitted after it."""
+    signing_times = [signature.at for signature in _signatures(page)]
+    return next(
+        (submission for submission in reversed(unsigned) if all(at <= submission.skip.at for at in signing_times)), None
+    )
 
 
 def _signatures(page: PlanPage) -> list[DecisionView]:
-    return [one for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
+    return [
+        decision
+        for decision in page.decisions
+        if decision.body in SIGNERS and decision.outcome == Outcome.SIGN and decision.stands
+    ]
 
 
 def last_signature(page: PlanPage) -> DecisionView | None:
-    """Return the signature that was last given to an edition for the unit."""
-    return next((one for one in reversed(_signatures(page)) if one.edition), None)
+    """Return the unit's latest signature on an edition."""
+    return next((signature for signature in reversed(_signatures(page)) if signature.edition), None)
 
 
 def signature_before(page: PlanPage, decision: DecisionView) -> DecisionView | None:
-    """Return the signature with which the very edition came that a body has decided on."""
-    same = [one for one in _signatures(page) if (one.edition, one.hash) == (decision.edition, decision.hash)]
-    return next((one for one in reversed(same) if (one.at, one.id) < (decision.at, decision.id)), None)
+    """Return the latest signature before a decision on exactly the edition that was decided."""
+    same_edition = [
+        signature
+        for signature in _signatures(page)
+        if (signature.edition, signature.hash) == (decision.edition, decision.hash)
+    ]
+    return next(
+        (
+            signature
+            for signature in reversed(same_edition)
+            if (signature.at, signature.id) < (decision.at, decision.id)
+        ),
+        None,
+    )
 
 
 def last_acceptance(page: PlanPage) -> Acceptance | None:
-    """Return the last yes of a national body to an edition; None before the first."""
-    said = [one for one in page.decisions if one.body in NATIONAL and one.stands and one.edition]
-    said = [one for one in said if one.outcome != Outcome.SKIPPED and not one.is_receipt]
-    yes = next((one for one in reversed(said) if one.consents), None)
-    return Acceptance(yes, signature_before(page, yes), None if said[-1] is yes else said[-1]) if yes else None
+    """Return the latest approval of an edition by a national body, or None if there is none."""
+    decisions = [
+        decision for decision in page.decisions if decision.body in NATIONAL and decision.stands and decision.edition
+    ]
+    decisions = [decision for decision in decisions if decision.outcome != Outcome.SKIPPED and not decision.is_receipt]
+    approval = next((decision for decision in reversed(decisions) if decision.consents), None)
+    return (
+        Acceptance(approval, signature_before(page, approval), None if decisions[-1] is approval else decisions[-1])
+        if approval
+        else None
+    )
 
 
 def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:
-    """Tell whether the screening has let an edition pass that came unsigned."""
-    since = [one for one in page.decisions if one.at >= unsigned.skip.at and one.edition == unsigned.edition]
-    last = last_word(since, {Body.CENTRAL_TEAM})
-    return last is not None and last.consents and last.outcome != Outcome.SKIPPED
+    """Return whether the central team's screening approved an edition that was submitted unsigned."""
+    later_decisions = [
+        decision
+        for decision in page.decisions
+        if decision.at >= unsigned.skip.at and decision.edition == unsigned.edition
+    ]
+    screening = last_word(later_decisions, {Body.CENTRAL_TEAM})
+    return screening is not None and screening.consents and screening.outcome != Outcome.SKIPPED
 
 
 def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIntake | None:
-    """Return when the desk closed an intake before a plan had first passed screening; None where it did not."""
-    went = next((one.at for one in page.decisions if one.body in SIGNERS and one.outcome in _WENT_ON), None)
-    if went is None or any(one.paper_id for one in page.decisions if one.body in NATIONAL):
+    """Return the latest intake that closed before the plan first passed screening, or None."""
+    submitted_at = next(
+        (decision.at for decision in page.decisions if decision.body in SIGNERS and decision.outcome in _WENT_ON), None
+    )
+    if submitted_at is None or any(decision.paper_id for decision in page.decisions if decision.body in NATIONAL):
         return None
-    screenings = (one for one in page.decisions if one.body == Body.CENTRAL_TEAM and one.stands)
-    passed = next((one.at for one in screenings if one.outcome != Outcome.RETURN), None)
+    screenings = (decision for decision in page.decisions if decision.body == Body.CENTRAL_TEAM and decision.stands)
+    passed_at = next((decision.at for decision in screenings if decision.outcome != Outcome.RETURN), None)
     closings = select(Step.done_at).where(
         Step.cycle_id == document.cycle_id,
         Step.element_id == "close_intake",
         or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED),
-        *([Step.done_at < passed] if passed is not None else []),
+        *([Step.done_at < passed_at] if passed_at is not None else []),
     )
-    closed = read.session.scalar(closings.order_by(Step.done_at.desc()).limit(1))
-    return MissedIntake(closed, went) if closed is not None else None
+    closed_at = read.session.scalar(closings.order_by(Step.done_at.desc()).limit(1))
+    return MissedIntake(closed_at, submitted_at) if closed_at is not None else None
 
 
 def circulars_by_whom(read: Reading, page: PlanPage) -> list[Circular]:
-    """Return the circulars that a plan has got, each with who has recorded it."""
+    """Return the circulars that a plan received, each with the person who recorded it."""
     circulars = circulars_to(read, page.summary.instance_id)
     if not circulars:
         return []
-    sent = [one for one in _messages(read, page, "message_thrown") if one.element_id == "tell_cabinet"]
-    done = [
-        one for one in lines_of(read, ("task_completed",), {page.summary.cycle: ""}) if one.element_id == "circulate"
+    sent_messages = [entry for entry in _messages(read, page, "message_thrown") if entry.element_id == "tell_cabinet"]
+    completions = [
+        entry
+        for entry in lines_of(read, ("task_completed",), {page.summary.cycle: ""})
+        if entry.element_id == "circulate"
     ]
 
-    def by_whom(circular: Circular) -> Circular:
-        message = next((one for one in reversed(sent) if one.at <= circular.at), None)
-        acts = [one for one in done if message and one.instance_id == message.instance_id and one.seq < message.seq]
-        return replace(circular, actor=acts[-1].actor, capacity=acts[-1].capacity) if acts else circular
+    def with_recorder(circular: Circular) -> Circular:
+        message = next((entry for entry in reversed(sent_messages) if entry.at <= circular.at), None)
+        earlier = [
+            entry
+            for entry in completions
+            if message and entry.instance_id == message.instance_id and entry.seq < message.seq
+        ]
+        return replace(circular, actor=earlier[-1].actor, capacity=earlier[-1].capacity) if earlier else circular
 
-    return [by_whom(one) for one in circulars]
+    return [with_recorder(circular) for circular in circulars]
 
 
 def _messages(read: Reading, page: PlanPage, kind: str) -> list[HistoryEntry]:
+    """Return the cycle's audit entries of one kind whose message key is the plan's key."""
     key = page.summary.plan_key
-    lines = lines_of(read, (kind,), {page.summary.cycle: json.dumps(key, ensure_ascii=False)})
-    return [one for one in lines if one.details.get("key") == key]
+    entries = lines_of(read, (kind,), {page.summary.cycle: json.dumps(key, ensure_ascii=False)})
+    return [entry for entry in entries if entry.details.get("key") == key]

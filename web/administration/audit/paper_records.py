@@ -60,8 +60,13 @@ def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, 
 
 
 def _shown(paper: Provenance) -> dict[str, object]:
-    """Return what the report shows of a record, under the keys of an audit entry."""
+    """Return the fields of a paper record that the report shows, under the keys that its audit entry uses."""
     return {
-        "kind": paper.kind, "reference": paper.reference, "dated": paper.dated.isoformat(), "scan": paper.scan_sha256,
-        "recorded_by": paper.recorded_by, "confirmed_by": paper.confirmed_by, "request": paper.request_id,
-    }  # fmt: skip
+        "kind": paper.kind,
+        "reference": paper.reference,
+        "dated": paper.dated.isoformat(),
+        "scan": paper.scan_sha256,
+        "recorded_by": paper.recorded_by,
+        "confirmed_by": paper.confirmed_by,
+        "request": paper.request_id,
+    }

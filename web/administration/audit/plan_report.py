@@ -1,7 +1,7 @@
 """The printable audit report of one plan, written for a senior official.
 
-It lists the decisions in order, with their files and remarks, and with what the unit and the desk did between them. It
-also says who read the files and whether the record is intact.
+It lists the decisions in order, with their files and remarks, and with what the unit and the national reviewers did
+between them. It also says who read the files and whether the record is intact.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ _STILL_THERE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == Fi
 
 @dataclass(frozen=True, slots=True)
 class Turn:
-    """One decision, and what followed it until the next."""
+    """One decision in the report, with its remarks and the events up to the next decision."""
 
     decision: DecisionView
     remarks: Sequence[tuple[str, ObservationView | None]]  # each with its entry in the register, where it has one
@@ -68,31 +68,37 @@ class Turn:
 
 def course_of(read: Reading, page: PlanPage) -> list[Turn]:
     """Return the decisions on a plan, oldest first."""
-    between = between_decisions(page, circulars_by_whom(read, page), said_in_steps(read, page))
-    turns = []
+    events = between_decisions(page, circulars_by_whom(read, page), said_in_steps(read, page))
+    sections = []
     for decision in reversed(page.decisions):
-        turns.append(Turn(decision, _remarks(page, decision), [one for one in between if one.at >= decision.at]))
-        between = [one for one in between if one.at < decision.at]
-    return turns[::-1]
+        sections.append(
+            Turn(decision, _remarks(page, decision), [event for event in events if event.at >= decision.at])
+        )
+        events = [event for event in events if event.at < decision.at]
+    return sections[::-1]
 
 
 def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, ObservationView | None]]:
-    kept = {one.text: one for one in page.observations if one.decision_id == decision.id}
-    return [(text, kept.get(text)) for text in dict.fromkeys((*decision.remarks, *kept))]
+    registered = {remark.text: remark for remark in page.observations if remark.decision_id == decision.id}
+    return [(text, registered.get(text)) for text in dict.fromkeys((*decision.remarks, *registered))]
 
 
 @blueprint.get("/plans/<cycle>/<unit>")
 @requires_role(AUDITOR)
 def report(cycle: str, unit: str) -> str:
-    """Show the report of a plan, made to be printed."""
+    """Show the printable audit report of a plan."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         kept_at = case((PlanFile.edition_id.is_(None), PlanFile.uploaded_at)).label("kept_at")
-        same = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256, PlanFile.role, kept_at)
+        group_columns = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256, PlanFile.role, kept_at)
         first, last = func.min(FileRead.at).label("first"), func.max(FileRead.at).label("last")
-        wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
-        wanted = wanted.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
-        readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
+        query = select(*group_columns, func.count().label("times"), first, last).where(
+            FileRead.document_id == document.id
+        )
+        query = query.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
+        readers = read.session.execute(
+            query.group_by(*group_columns).order_by(first, *group_columns).limit(MOST_READERS + 1)
+        ).all()
         view = PlanView(read, current_user, document)
         if document.is_registered:
             return render_template(
@@ -102,26 +108,32 @@ def report(cycle: str, unit: str) -> str:
                 differences=compare(read, document, view.page).differences,
                 proof=proof_of(read),
             )
-        moved_by = {change.actor for due in view.dates for change in due.reissues}
-        course = course_of(read, view.page)
-        between = {one.actor for turn in course for one in turn.followed if one.actor}
+        rescheduled_by = {change.actor for due in view.dates for change in due.reissues}
+        sections = course_of(read, view.page)
+        event_actors = {event.actor for section in sections for event in section.followed if event.actor}
         unsigned = unsigned_submissions(read, view.page)
-        compared, unresolved = compare(read, document, view.page), sent_unresolved(view.page)
-        invitations = [one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN]
-        decisions = [one for one in view.page.decisions if one.outcome != Outcome.SKIPPED and not one.is_receipt]
-        acts = [(one.actor, one.capacity, one.at) for one in decisions]
-        acts += [(one.actor, one.capacity, one.at) for one in compared.letters]
-        acts += [(one.actor or "", one.capacity or "", one.done_at) for one in invitations if one.done_at]
+        comparison, unresolved = compare(read, document, view.page), sent_unresolved(view.page)
+        invitations = [step for step in view.page.steps if step.element_id == INVITING and step.outcome == Outcome.SIGN]
+        decisions = [
+            decision
+            for decision in view.page.decisions
+            if decision.outcome != Outcome.SKIPPED and not decision.is_receipt
+        ]
+        actions = [(decision.actor, decision.capacity, decision.at) for decision in decisions]
+        actions += [(letter.actor, letter.capacity, letter.at) for letter in comparison.letters]
+        actions += [(step.actor or "", step.capacity or "", step.done_at) for step in invitations if step.done_at]
         confirmations = confirmations_of(read, document)
-        rights = rights_of(read, [*acts, *confirmations.values()], compared.decided)
-        skippers = rights_to_skip(read, view.page.left_out)
-        named = {current_user.person_id, *(one.person_id for one in readers), *moved_by, *between}
-        named |= people_in([*rights.values(), *skippers.values()]) | {who for who, _at in skippers}
-        named |= {who for who, _capacity, _at in confirmations.values()}
+        rights = rights_of(read, [*actions, *confirmations.values()], comparison.decided)
+        skip_rights = rights_to_skip(read, view.page.left_out)
+        person_ids = {current_user.person_id, *(reader.person_id for reader in readers), *rescheduled_by, *event_actors}
+        person_ids |= people_in([*rights.values(), *skip_rights.values()]) | {
+            person_id for person_id, _at in skip_rights
+        }
+        person_ids |= {person_id for person_id, _capacity, _at in confirmations.values()}
         return render_template(
             "audit/report.html",
             view=view,
-            course=course,
+            course=sections,
             unsigned=unsigned,
             still_unsigned=still_unsigned(view.page, unsigned),
             last_signature=last_signature(view.page),
@@ -131,12 +143,12 @@ def report(cycle: str, unit: str) -> str:
             decided_before=partial(decided_before, view.page),
             missed=missed_intake(read, document, view.page),
             unresolved=unresolved,
-            shortcut=shortcut_to(view.page, unresolved, compared.done),
+            shortcut=shortcut_to(view.page, unresolved, comparison.done),
             invitations=invitations,
-            compared=compared,
+            compared=comparison,
             rights=rights,
             confirmations=confirmations,
-            skippers=skippers,
+            skippers=skip_rights,
             said_of=[],
             committee_skipped=committee_skipped(view.page.decisions, unresolved),
             last_resolved=last_resolved(view.page.decisions),
@@ -145,6 +157,6 @@ def report(cycle: str, unit: str) -> str:
             editions=editions_holding(read.session, [document.id]),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,
-            names=directory().names_then(read.session, named),
+            names=directory().names_then(read.session, person_ids),
             proof=proof_of(read),
         )

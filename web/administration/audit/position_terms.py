@@ -1,4 +1,4 @@
-"""What the auditor's page and the export both say of a term: its capacity, and whose command has written it."""
+"""Facts about terms of office that both the audit page and the export need: capacity, cause and operator."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ from workflows.organization.positions.term_history import TermChange, operators_
 
 
 def capacity_of(term: Holding | ActingOrder) -> str:
-    """Return a term as the history names it."""
+    """Return the capacity under which the audit log records a term of office."""
     return f"{term.position}#{term.id}" if isinstance(term, ActingOrder) else term.position
 
 
 def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, Holding]:
-    """Return by their numbers the holdings that some changes only follow."""
+    """Return the appointments that automatically caused any of these changes, by ID."""
     numbers = {one.cause for one in changes} - {None}
     return {one.id: one for one in session.scalars(select(Holding).where(Holding.id.in_(numbers)))} if numbers else {}
 
 
 def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:
-    """Return by their moments who ran the commands that have written some rows: with an account, or from a list."""
-    return operators_then(session, {one.recorded_at for one in rows if one.recorded_by == SYSTEM.id})
+    """Return the operators whose commands wrote these rows as the system, by time of recording."""
+    return operators_then(session, {row.recorded_at for row in rows if row.recorded_by == SYSTEM.id})
 
 
 def operators_then(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
-    """Return the same for some moments at which the system has written."""
+    """Return the operators who ran an account command or imported a staff list at these times, by time."""
     if not moments:
         return {}
-    acts = select(AccountAct.at, AccountAct.operator).where(AccountAct.at.in_(moments), AccountAct.operator != "")
-    return {one.at: one.operator for one in session.execute(acts.distinct())} | operators_at(session, moments)
+    query = select(AccountAct.at, AccountAct.operator).where(AccountAct.at.in_(moments), AccountAct.operator != "")
+    return {row.at: row.operator for row in session.execute(query.distinct())} | operators_at(session, moments)

@@ -48,21 +48,30 @@ _BY_HAND: Final = (_REPAIRED, "variables_set", "instance_migrated", "migration_u
 
 
 def unfounded_decisions(
-    session: Session, document: Document, page: PlanPage, done: Sequence[HistoryEntry], by_hand: Sequence[HistoryEntry]
+    session: Session,
+    document: Document,
+    page: PlanPage,
+    done: Sequence[HistoryEntry],
+    manual_changes: Sequence[HistoryEntry],
 ) -> Iterator[DecisionView]:
-    """Yield the decisions that have no finished task of their body to themselves.
+    """Yield the decisions that cannot be matched to a completed task of their body. Each task counts once.
 
-    One is recorded with its task; later only where the recording had failed, and then as the task has said it.
+    A decision is normally recorded together with its task. It is recorded later only if the first attempt failed, and
+    then it must have the task's outcome.
     """
     roles = _roles(session, document)
-    moved = {line.at for line in by_hand for step in rows(line.details.get("steps")) if step.get("act") in _LEAD_ON}
-    free = [line for line in done if line.element_id not in (INVITING, _UNCHANGED)]
+    repair_times = {
+        entry.at for entry in manual_changes for step in rows(entry.details.get("steps")) if step.get("act") in _LEAD_ON
+    }
+    unmatched = [entry for entry in done if entry.element_id not in (INVITING, _UNCHANGED)]
     for one in (one for one in page.decisions if _needs_a_task(one) and one.paper_id is None):
-        own = [line for line in free if one.body in (_role(line.capacity), roles.get(text(line.details, "task")))]
-        with_it = [line for line in own if (line.at, line.actor) == (one.at, one.actor)]
-        before = [line for line in own if line.at <= one.at and _said(line, document.plan_key) == one.outcome]
-        if acts := with_it or ([] if one.at in moved else before):
-            free.remove(acts[-1])
+        own = [
+            entry for entry in unmatched if one.body in (_role(entry.capacity), roles.get(text(entry.details, "task")))
+        ]
+        with_it = [entry for entry in own if (entry.at, entry.actor) == (one.at, one.actor)]
+        before = [entry for entry in own if entry.at <= one.at and _said(entry, document.plan_key) == one.outcome]
+        if acts := with_it or ([] if one.at in repair_times else before):
+            unmatched.remove(acts[-1])
         else:
             yield one
 
@@ -70,39 +79,45 @@ def unfounded_decisions(
 def unfounded_on_paper(
     page: PlanPage, done: Sequence[HistoryEntry], papers: Mapping[str, int]
 ) -> Iterator[DecisionView]:
-    """Yield the decisions from paper that no task has reported; `papers` are the proven records by task."""
+    """Yield the decisions recorded from paper that no completed task reported.
+
+    `papers` maps task IDs to the paper records that the audit log proves.
+    """
     roles = {step.task_id: _role(step.groups[0]) for step in page.steps if step.groups}
     reported = set()
-    for line in done:
-        if (task := text(line.details, "task")) in papers:
-            own = {"body": roles.get(task), "outcome": _said(line, page.summary.plan_key) or Outcome.SIGN}
-            listed = rows(mapping(line.details.get("variables")).get("decisions")) or [own]
-            reported |= {(papers[task], text(row, "body"), text(row, "outcome")) for row in listed}
-    for one in filter(_needs_a_task, page.decisions):
-        if one.paper_id is not None and (one.paper_id, one.body, one.outcome) not in reported:
-            yield one
+    for entry in done:
+        if (task := text(entry.details, "task")) in papers:
+            task_decision = {"body": roles.get(task), "outcome": _said(entry, page.summary.plan_key) or Outcome.SIGN}
+            decision_rows = rows(mapping(entry.details.get("variables")).get("decisions")) or [task_decision]
+            reported |= {(papers[task], text(row, "body"), text(row, "outcome")) for row in decision_rows}
+    for decision in filter(_needs_a_task, page.decisions):
+        if decision.paper_id is not None and (decision.paper_id, decision.body, decision.outcome) not in reported:
+            yield decision
 
 
 def unsigned_letters(document: Document, page: PlanPage, done: Sequence[HistoryEntry]) -> list[str]:
-    """Return the numbers of invitations, and of a report that the plan stays as it is, that nobody has signed."""
-    signed = (line for line in done if line.details.get("outcome") != Outcome.RETURN)
-    numbers = {text(mapping(line.details.get("variables")), "document_number") for line in signed}
-    letters = [one.letter_number for one in page.consultations]
+    """Return the numbers of the unsigned letters: invitations, and the notice that the plan is unchanged."""
+    signed = (entry for entry in done if entry.details.get("outcome") != Outcome.RETURN)
+    numbers = {text(mapping(entry.details.get("variables")), "document_number") for entry in signed}
+    letters = [consultation.letter_number for consultation in page.consultations]
     letters += [document.submission_number or ""] if document.state == DocumentState.UNCHANGED else []
     return [number for number in letters if number and number not in numbers]
 
 
-def _needs_a_task(one: DecisionView) -> bool:
-    """A skip, a correction, and the note that a plan stays as it is, are recorded without one."""
-    is_noted = (one.body, one.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
-    return not (one.outcome == Outcome.SKIPPED or one.correction or is_noted)
+def _needs_a_task(decision: DecisionView) -> bool:
+    """Return whether a decision needs a task. Skips, corrections and notes of an unchanged plan do not."""
+    is_noted = (decision.body, decision.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
+    return not (decision.outcome == Outcome.SKIPPED or decision.correction or is_noted)
 
 
-def _said(line: HistoryEntry, plan_key: str) -> str:
-    said = mapping(line.details.get("variables"))
-    if "outcomes" in said:
-        return next((text(row, "decision") for row in rows(said["outcomes"]) if row.get("plan_key") == plan_key), "")
-    return text(said, "outcome") or text(line.details, "outcome")
+def _said(entry: HistoryEntry, plan_key: str) -> str:
+    """Return a completed task's outcome for one plan. A task may decide on several plans."""
+    variables = mapping(entry.details.get("variables"))
+    if "outcomes" in variables:
+        return next(
+            (text(row, "decision") for row in rows(variables["outcomes"]) if row.get("plan_key") == plan_key), ""
+        )
+    return text(variables, "outcome") or text(entry.details, "outcome")
 
 
 def _role(position: str) -> str:
@@ -110,15 +125,18 @@ def _role(position: str) -> str:
 
 
 def _roles(session: Session, document: Document) -> Mapping[str, str]:
-    """Return whose each finished task of a plan and its cycle was: a script acts without a capacity."""
-    own = (Step.document_id == document.id) | Step.document_id.is_(None)
-    found = select(Step.task_id, Step.groups).where(Step.cycle_id == document.cycle_id, Step.state == StepState.DONE)
-    return {task: _role(groups) for task, groups in session.execute(found.where(own).limit(_MOST_STEPS))}
+    """Return the role of each completed task of a plan and its cycle, by task ID.
+
+    The audit entry alone is not enough, because a script acts without a capacity.
+    """
+    is_plan_or_cycle = (Step.document_id == document.id) | Step.document_id.is_(None)
+    query = select(Step.task_id, Step.groups).where(Step.cycle_id == document.cycle_id, Step.state == StepState.DONE)
+    return {task: _role(groups) for task, groups in session.execute(query.where(is_plan_or_cycle).limit(_MOST_STEPS))}
 
 
 @dataclass(frozen=True, slots=True)
 class Letter:
-    """A letter with which a plan was handed in, as its signer has entered it."""
+    """The official letter with which a plan was submitted, as its signer entered it."""
 
     number: str
     dated: dt.date | None
@@ -130,210 +148,256 @@ class Letter:
 
 @dataclass(frozen=True, slots=True)
 class Compared:
-    """What the history adds to the report, and where the two differ."""
+    """The facts that the audit log adds to the report, and the differences between the two."""
 
-    differences: Sequence[str]  # all of them, in words
+    differences: Sequence[str]  # a description of every difference
     wrong_decisions: Collection[int]
-    unproved_decisions: Collection[int]  # on no edition, or too old: the history has no line to compare them with
-    unfounded: Sequence[str]  # in words: decisions and letters behind which the history has no act of their body
+    unproved_decisions: Collection[int]  # decisions without an audit entry, being too old or about no edition
+    unfounded: Sequence[str]  # descriptions of decisions and letters with no logged action of their body
     unfounded_decisions: Collection[int]
-    earlier_skips: Sequence[str]  # in words: too old to be in the list of skips
+    earlier_skips: Sequence[str]  # descriptions of skips that are too old to be in the list of skips
     skips_differ: bool
-    damaged: Mapping[str, str]  # in words, by hash
+    damaged: Mapping[str, str]  # a description of the damage, by file hash
     repairs: Sequence[Found]
     letters: Sequence[Letter]
-    decided: Sequence[HistoryEntry]  # the lines about its papers
-    done: Sequence[HistoryEntry]  # and about its tasks
+    decided: Sequence[HistoryEntry]  # the audit entries of decisions on the plan
+    done: Sequence[HistoryEntry]  # the audit entries of the plan's completed tasks
 
 
 def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
     key, cycle = document.plan_key, page.summary.cycle
-    naming = lines_of(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
-    decided = [one for one in naming if one.details.get("plan") == key]
-    by_id = {number: one for one in decided if isinstance(number := one.details.get("decision"), int)}
-    wrong = dict(_decisions(read, page.decisions, by_id))
-    own = lines_of(read, _BY_HAND, {key: ""})
-    by_hand = [one for one in (*own, *_of_cycle(read, document, cycle)) if one.actor != SYSTEM.id]
-    by_hand.sort(key=lambda one: one.at)
-    repairs = told(read, by_hand)
-    skips, earlier = _skips(read, page.left_out, list(zip(by_hand, repairs, strict=True)), own)
+    candidates = lines_of(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
+    decided = [entry for entry in candidates if entry.details.get("plan") == key]
+    by_id = {decision_id: entry for entry in decided if isinstance(decision_id := entry.details.get("decision"), int)}
+    wrong_decisions = dict(_decisions(read, page.decisions, by_id))
+    plan_changes = lines_of(read, _BY_HAND, {key: ""})
+    manual_changes = [entry for entry in (*plan_changes, *_of_cycle(read, document, cycle)) if entry.actor != SYSTEM.id]
+    manual_changes.sort(key=lambda entry: entry.at)
+    repairs = told(read, manual_changes)
+    skip_differences, earlier_skips = _skips(
+        read, page.left_out, list(zip(manual_changes, repairs, strict=True)), plan_changes
+    )
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
     damaged = dict(_damaged(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
-    broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
-    done = with_numbers(lines_of(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
-    acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
+    damaged_files = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
+    completions = with_numbers(lines_of(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
+    all_completions = [*completions, *lines_of(read, ("task_completed",), {cycle: ""})]
     papers = check_papers(read, document, page)
     unfounded = [
-        *unfounded_decisions(read.session, document, page, acts, by_hand),
-        *unfounded_on_paper(page, done, papers.by_task),
+        *unfounded_decisions(read.session, document, page, all_completions, manual_changes),
+        *unfounded_on_paper(page, completions, papers.by_task),
     ]
     return Compared(
         differences=[
-            *wrong.values(),
-            *skips,
+            *wrong_decisions.values(),
+            *skip_differences,
             *_editions(page, decided),
             *_signed(page, decided),
-            *broken,
+            *damaged_files,
             *papers.differences,
         ],
-        wrong_decisions=wrong.keys(),
-        unproved_decisions={one.id for one in page.decisions} - by_id.keys() - wrong.keys(),
+        wrong_decisions=wrong_decisions.keys(),
+        unproved_decisions={decision.id for decision in page.decisions} - by_id.keys() - wrong_decisions.keys(),
         unfounded=[
-            *(_decision(one.body, one.outcome, one.word, one.edition, one.at) for one in unfounded),
-            *(_("Letter %(number)s", number=number) for number in unsigned_letters(document, page, done)),
+            *(
+                _decision(decision.body, decision.outcome, decision.word, decision.edition, decision.at)
+                for decision in unfounded
+            ),
+            *(_("Letter %(number)s", number=number) for number in unsigned_letters(document, page, completions)),
         ],
-        unfounded_decisions={one.id for one in unfounded},
-        earlier_skips=earlier,
-        skips_differ=bool(skips),
+        unfounded_decisions={decision.id for decision in unfounded},
+        earlier_skips=earlier_skips,
+        skips_differ=bool(skip_differences),
         damaged=damaged,
         repairs=repairs,
-        letters=list(_letters(done, papers.by_task)),
+        letters=list(_letters(completions, papers.by_task)),
         decided=decided,
-        done=done,
+        done=completions,
     )
 
 
 def _of_cycle(read: Reading, document: Document, cycle: str) -> list[HistoryEntry]:
-    """Return what was done by hand in the runs of the cycle, but for skips that concern only other plans."""
-    lines = lines_of(read, _BY_HAND, {cycle: ""})
+    """Return the manual changes to the cycle's instances, except skips that concern only other plans."""
+    entries = lines_of(read, _BY_HAND, {cycle: ""})
     plans = select(Document.plan_key).where(Document.cycle_id == document.cycle_id)
     skips = select(LeftOutStep.business_key, LeftOutStep.instance_id, LeftOutStep.at)
-    found = read.session.execute(skips.where(LeftOutStep.business_key.in_(plans))).all() if lines else ()
-    own = {(str(run), at) for key, run, at in found if key == document.plan_key}
-    others = {(str(run), at) for _key, run, at in found} - own
-    return [one for one in lines if (one.instance_id, one.at) not in others]
+    skip_rows = read.session.execute(skips.where(LeftOutStep.business_key.in_(plans))).all() if entries else ()
+    plan_skips = {(str(instance_id), at) for key, instance_id, at in skip_rows if key == document.plan_key}
+    other_skips = {(str(instance_id), at) for _key, instance_id, at in skip_rows} - plan_skips
+    return [entry for entry in entries if (entry.instance_id, entry.at) not in other_skips]
 
 
 def _is_too_old(read: Reading, at: dt.datetime) -> bool:
-    """Tell whether something was done before this installation wrote its first line about papers."""
+    """Return whether a time precedes this installation's first audit entry about a submitted or decided edition."""
     return not read.history.search(HistoryFilter(kinds=(SENT, DECIDED), until=at + dt.timedelta(seconds=1)), limit=1)
 
 
 def _decisions(
-    read: Reading, printed: Sequence[DecisionView], lines: Mapping[int, HistoryEntry]
+    read: Reading, printed: Sequence[DecisionView], entries: Mapping[int, HistoryEntry]
 ) -> Iterator[tuple[int, str]]:
-    """Yield the decisions that stand otherwise in the history, or only in one of the two."""
-    replaced = {line.details.get("corrects") for line in lines.values()}
-    for one in printed:
-        said = _decision(one.body, one.outcome, decision_skipped_by(one) or one.word, one.edition, one.at)
-        if (line := lines.get(one.id)) is None:
-            follows_one = any(number < one.id for number in lines)
-            if one.edition is not None and (follows_one or not _is_too_old(read, one.at)):
-                yield one.id, _only_printed(said)
+    """Yield the ID and a message for each decision on which the report and the audit log disagree."""
+    replaced = {entry.details.get("corrects") for entry in entries.values()}
+    for decision in printed:
+        description = _decision(
+            decision.body,
+            decision.outcome,
+            decision_skipped_by(decision) or decision.word,
+            decision.edition,
+            decision.at,
+        )
+        if (entry := entries.get(decision.id)) is None:
+            follows_logged = any(decision_id < decision.id for decision_id in entries)
+            if decision.edition is not None and (follows_logged or not _is_too_old(read, decision.at)):
+                yield decision.id, _only_printed(description)
             continue
-        kept = [line.details.get(name) for name in ("body", "outcome", "edition", "hash")]
-        shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.capacity, one.is_replaced]
-        if [*kept, line.details.get("word", one.word), line.actor, line.capacity, one.id in replaced] != shown:
-            words = _("The report and the history differ in outcome, edition or recorder. "
-                      "Report: %(report)s. History: %(history)s.",
-                      report=said, history=_decided(read, line))  # fmt: skip
-            yield one.id, words
-    for number in sorted(lines.keys() - {one.id for one in printed}):
-        yield number, _only_in_history(_decided(read, lines[number]))
+        logged = [entry.details.get(name) for name in ("body", "outcome", "edition", "hash")]
+        reported = [
+            decision.body,
+            decision.outcome,
+            decision.edition,
+            decision.hash,
+            decision.word,
+            decision.actor,
+            decision.capacity,
+            decision.is_replaced,
+        ]
+        if [
+            *logged,
+            entry.details.get("word", decision.word),
+            entry.actor,
+            entry.capacity,
+            decision.id in replaced,
+        ] != reported:
+            message = _(
+                "The report and the history differ in outcome, edition or recorder. "
+                "Report: %(report)s. History: %(history)s.",
+                report=description,
+                history=_decided(read, entry),
+            )
+            yield decision.id, message
+    for decision_id in sorted(entries.keys() - {decision.id for decision in printed}):
+        yield decision_id, _only_in_history(_decided(read, entries[decision_id]))
 
 
-def _decision(body: str, outcome: str, chosen: str, edition: object, at: dt.datetime) -> str:
-    word = labels.word_of(body, outcome, chosen)
-    on = _("on edition %(number)s", number=edition) if edition else ""
-    return " · ".join(filter(None, [f"{labels.label(labels.BODIES, body)} {word}", on, date_time(at)]))
+def _decision(body: str, outcome: str, chosen_label: str, edition: object, at: dt.datetime) -> str:
+    outcome_label = labels.word_of(body, outcome, chosen_label)
+    edition_label = _("on edition %(number)s", number=edition) if edition else ""
+    return " · ".join(
+        filter(None, [f"{labels.label(labels.BODIES, body)} {outcome_label}", edition_label, date_time(at)])
+    )
 
 
-def _decided(read: Reading, line: HistoryEntry) -> str:
-    body, outcome, word = (text(line.details, name) for name in ("body", "outcome", "word"))
-    said = _decision(body, outcome, skipped_outcome(read, line) or word, line.details.get("edition"), line.at)
-    return f"{said} ({_('Chain %(chain)s, entry %(line)s', chain=line.instance_id, line=line.seq)})"
+def _decided(read: Reading, entry: HistoryEntry) -> str:
+    body, outcome, word = (text(entry.details, name) for name in ("body", "outcome", "word"))
+    description = _decision(body, outcome, skipped_outcome(read, entry) or word, entry.details.get("edition"), entry.at)
+    return f"{description} ({_('Chain %(chain)s, entry %(line)s', chain=entry.instance_id, line=entry.seq)})"
 
 
 def _skips(
     read: Reading,
     printed: Sequence[LeftOutView],
     repairs: Sequence[tuple[HistoryEntry, Found]],
-    own: Sequence[HistoryEntry],
+    plan_changes: Sequence[HistoryEntry],
 ) -> tuple[list[str], list[str]]:
-    """Return where the printed skips and those of the history differ, and those that are older than that list."""
+    """Compare the report's skipped steps with the audit log.
+
+    Return the differences, and the logged skips that are too old to be in the report's list.
+    """
     proved, differing, earlier = list[LeftOutView](), list[str](), list[str]()
-    for line, words in repairs:
-        for step in rows(line.details.get("steps")):
-            same = [one for one in printed if _is_same(one, line, step)]
-            proved += same
-            ends_a_task = step.get("act") in {RepairAct.SKIP, RepairAct.DROP} and line in own and _of_people(line, step)
-            said = f"{words.act} · {words.who} · {date_time(line.at)}"
-            if not same and ends_a_task and _is_too_old(read, line.at):
-                earlier.append(said)
-            elif not same and (ends_a_task or step.get("act") == RepairAct.LEAVE_OUT):
-                differing.append(_only_in_history(said))
-    unproved = (one for one in printed if one not in proved)
+    for entry, result in repairs:
+        for step in rows(entry.details.get("steps")):
+            matches = [skip for skip in printed if _is_same(skip, entry, step)]
+            proved += matches
+            ends_a_task = (
+                step.get("act") in {RepairAct.SKIP, RepairAct.DROP}
+                and entry in plan_changes
+                and _of_people(entry, step)
+            )
+            description = f"{result.act} · {result.who} · {date_time(entry.at)}"
+            if not matches and ends_a_task and _is_too_old(read, entry.at):
+                earlier.append(description)
+            elif not matches and (ends_a_task or step.get("act") == RepairAct.LEAVE_OUT):
+                differing.append(_only_in_history(description))
+    unproved = (skip for skip in printed if skip not in proved)
     return [
         *differing,
-        *(_only_printed(f"{_('Skipped')}: {one.name} · {date_time(one.at)}") for one in unproved),
+        *(_only_printed(f"{_('Skipped')}: {skip.name} · {date_time(skip.at)}") for skip in unproved),
     ], earlier
 
 
-def _is_same(skip: LeftOutView, line: HistoryEntry, step: Mapping[str, object]) -> bool:
-    same = (skip.at, skip.people, skip.legal_basis) == (line.at, people_of(line), text(step, "basis"))
+def _is_same(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
+    same = (skip.at, skip.people, skip.legal_basis) == (entry.at, people_of(entry), text(step, "basis"))
     return same and skip.element_id in _listed(step.get("at"))
 
 
-def _of_people(line: HistoryEntry, step: Mapping[str, object]) -> bool:
-    """Tell whether a task has ended where a step of a repair stood."""
-    ended = [_listed(one)[:2] for one in _listed(line.details.get("before"))]
-    return any(["user_task", at] in ended for at in _listed(step.get("at")))
+def _of_people(entry: HistoryEntry, step: Mapping[str, object]) -> bool:
+    """Return whether a step of a repair ended a user task."""
+    ended = [_listed(wait)[:2] for wait in _listed(entry.details.get("before"))]
+    return any(["user_task", element_id] in ended for element_id in _listed(step.get("at")))
 
 
 def _listed(value: object) -> list[object]:
     return list(value) if isinstance(value, list | tuple) else []
 
 
-def _only_printed(what: str) -> str:
-    return str(_("In the report, but missing or different in the history: %(what)s", what=what))
+def _only_printed(description: str) -> str:
+    return str(_("In the report, but missing or different in the history: %(what)s", what=description))
 
 
-def _only_in_history(what: str) -> str:
-    return str(_("In the history, but missing or different in the report: %(what)s", what=what))
+def _only_in_history(description: str) -> str:
+    return str(_("In the history, but missing or different in the report: %(what)s", what=description))
 
 
 def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
-    """Yield the editions that are listed with other files than those on which the last decision was taken."""
-    last = {one.details.get("edition"): one.details for one in decided if "decision" in one.details}
+    """Yield a message for each edition whose files differ from those logged with its latest decision."""
+    latest_details = {entry.details.get("edition"): entry.details for entry in decided if "decision" in entry.details}
     for edition in page.editions:
-        if edition.number in last:
-            then = sorted(text(file, "sha256") for file in rows(last[edition.number].get("files")))
-            if then != sorted(file.sha256 for file in edition.files):
+        if edition.number in latest_details:
+            logged_hashes = sorted(text(file, "sha256") for file in rows(latest_details[edition.number].get("files")))
+            if logged_hashes != sorted(file.sha256 for file in edition.files):
                 yield _("Edition %(number)s lists different files from the history.", number=edition.number)
 
 
 def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
-    """Yield the signatures under which other files of the plan as a whole are listed than their lines name."""
-    for line in (one for one in decided if one.details.get("outcome") == Outcome.SIGN):
-        signed, kept = signed_at(page, None, line.at), rows(line.details.get("kept"))
+    """Yield a message for each signature whose plan-level files differ between the report and the audit log."""
+    for entry in (one for one in decided if one.details.get("outcome") == Outcome.SIGN):
+        signed, kept = signed_at(page, None, entry.at), rows(entry.details.get("kept"))
         there = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
         gone = {text(file, "sha256") for file in kept if SUPERSEDED_BY in file}  # older lines do not say it
         if there != sorted(text(file, "sha256") for file in kept) or gone - {one.sha256 for one in signed.superseded}:
-            yield _("The signature of %(when)s lists different files from the history.", when=date_time(line.at))
+            yield _("The signature of %(when)s lists different files from the history.", when=date_time(entry.at))
 
 
 def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield what is wrong with uploaded files and with sealed content; that of a draft is not written yet."""
-    words = {
+    """Yield the hash and a message for each damaged upload or sealed content file. Drafts have no such file yet."""
+    messages = {
         Damage.ALTERED: _("The stored file does not match its hash."),
         Damage.GONE: _("The stored file is missing, or cannot be read."),
     }
     sealed = (file for edition in page.editions if edition.state != EditionState.DRAFT for file in edition.files)
-    found = {sha256: damage_of(composition().files, sha256) for sha256 in uploaded}
-    found |= {
+    damage_by_hash = {sha256: damage_of(composition().files, sha256) for sha256 in uploaded}
+    damage_by_hash |= {
         file.sha256: damage_with_images(read.session, composition().files, file.sha256)
         for file in sealed
         if file.role in WRITTEN
     }
-    yield from ((sha256, words[damage]) for sha256, damage in found.items() if damage)
+    yield from ((sha256, messages[damage]) for sha256, damage in damage_by_hash.items() if damage)
 
 
-def _letters(done: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[Letter]:
-    for line in done:
-        said = mapping(line.details.get("variables"))
-        if line.element_id in SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
-            paper_id = papers.get(text(line.details, "task"))
+def _letters(completions: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[Letter]:
+    for entry in completions:
+        variables = mapping(entry.details.get("variables"))
+        if entry.element_id in SIGNINGS and Outcome.RETURN not in (
+            entry.details.get("outcome"),
+            variables.get("outcome"),
+        ):
+            paper_id = papers.get(text(entry.details, "task"))
             yield Letter(
-                text(said, "document_number"), day(said, "document_date"), line.at, line.actor, line.capacity, paper_id
+                text(variables, "document_number"),
+                day(variables, "document_date"),
+                entry.at,
+                entry.actor,
+                entry.capacity,
+                paper_id,
             )

@@ -1,4 +1,4 @@
-"""What a search of an auditor finds, in the same shape for all registers."""
+"""The result type and the paging cursors that all of the auditor's searches share."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _DIGITS: Final = 17  # microseconds up to the year 5138
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Found:
-    """One line in words; `place` says where the page behind it begins."""
+    """One search result, ready for display. `place` is the cursor for the page that starts after it."""
 
     place: str
     at: dt.datetime
@@ -31,14 +31,18 @@ class Found:
     outcome: str = ""
     comment: str = ""
     more: ToldData | None = None
-    facts: Sequence[str] = ()  # shown with the line: of papers their body and edition, of a term its days
-    hashes: Sequence[str] = ()  # of papers, folded with the proof
-    proof: str = ""  # where it stands in the export, or the hash of a file
+    facts: Sequence[str] = ()  # details, such as a decision's body and edition or a term's dates
+    hashes: Sequence[str] = ()  # document hashes, shown in the collapsed section with the proof
+    proof: str = ""  # the entry's location in the export, or the hash of a file
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Register:
-    """One thing to search in; `find` is given the place of the last line before, and how many are wanted."""
+    """A log that auditors can search.
+
+    `find` receives the criteria, the cursor of the previous page's last result and the maximum number of results.
+    `acts` returns the actions to filter by, and `of_plans` says whether the log can be filtered by plan.
+    """
 
     endpoint: str
     title: LazyString
@@ -48,17 +52,19 @@ class Register:
 
 
 def numbers_in(place: str, count: int) -> list[int] | None:
-    """Return the numbers of a place; None for the first page, and for what is no place."""
+    """Return the `count` numbers in a cursor, or None if the cursor is empty or invalid."""
     parts = place.split("-")
-    fits = len(parts) == count and all(part.isascii() and part.isdecimal() and len(part) <= _DIGITS for part in parts)
-    return [int(part) for part in parts] if fits else None
+    is_valid = len(parts) == count and all(
+        part.isascii() and part.isdecimal() and len(part) <= _DIGITS for part in parts
+    )
+    return [int(part) for part in parts] if is_valid else None
 
 
 def ticks_of(moment: dt.datetime) -> int:
-    """Return a moment as a number of a place."""
+    """Encode a time for a cursor, as microseconds since the Unix epoch."""
     return (moment - _EPOCH) // _TICK
 
 
 def moment_at(ticks: int) -> dt.datetime:
-    """Return the moment that a number of a place stands for."""
+    """Decode a time that `ticks_of` encoded."""
     return _EPOCH + ticks * _TICK

@@ -1,4 +1,7 @@
-"""What the report says beside a decision or signature: by what right, on which files, and why without a resolution."""
+"""Evidence that the audit report shows for a decision or signature.
+
+It covers the person's authority, the files that were signed, and why an edition had no committee resolution.
+"""
 
 from __future__ import annotations
 
@@ -33,88 +36,98 @@ from workflows.plans.signing.authority_evidence import Given, Warrant, read_warr
 from workflows.plans.signing.document_evidence import AUTHORITY
 
 Act: TypeAlias = tuple[str, str, dt.datetime]
-"""Who, in which capacity, and when."""
+"""An action, identified by the person, their capacity and the time."""
 
 
 @dataclass(frozen=True, slots=True)
 class Right:
-    """A warrant, and whether the line of the act in the history holds it; else it is what the register says today."""
+    """The evidence (`warrant`) that a person had the authority for an action.
+
+    If `is_attested`, the evidence comes from the action's audit entry. Otherwise it comes from today's staff register.
+    """
 
     warrant: Warrant
     is_attested: bool
-    at: dt.datetime  # of the act
+    at: dt.datetime  # the time of the action
     operators: Mapping[dt.datetime, str]  # who ran the commands that the warrant names
-    needed_one: bool  # who gave the position or order could do so without a second person
+    needed_one: bool  # whether the position or order could be granted without two-person approval
 
     @property
     def is_opened(self) -> bool:
-        """Whether somebody else could lately have got into an account that was in use."""
-        return any(one.kind not in FIRST_WAYS for one in recent_ways(self.warrant, self.at))
+        """Whether somebody else could have accessed the established account shortly before the action."""
+        return any(event.kind not in FIRST_WAYS for event in recent_ways(self.warrant, self.at))
 
     def is_fresh_from(self, people: Collection[str]) -> bool:
-        """Tell whether one of these has given the position alone, shortly before the act."""
-        one = self.warrant
-        is_recent = one.entered is not None and self.at - one.entered <= RECENT
-        return is_recent and one.given is Given.BY_ONE and one.asked_by in people
+        """Return whether one of these people granted the position alone, shortly before the action."""
+        warrant = self.warrant
+        is_recent = warrant.entered is not None and self.at - warrant.entered <= RECENT
+        return is_recent and warrant.given is Given.BY_ONE and warrant.asked_by in people
 
     def ways_in(self, names: NamesThen) -> list[tuple[str, str]]:
-        """Return the recent ways into the account, each with its mark; else the last one, unless it is the first."""
+        """Return a warning and a description for each recent event that could give others access to the account.
+
+        Without recent events, describe the latest event with no warning, unless it was the account's first access.
+        """
         recent = recent_ways(self.warrant, self.at)
-        shown = recent or [one for one in self.warrant.ways_in[:1] if one.kind not in FIRST_WAYS]
+        events = recent or [event for event in self.warrant.ways_in[:1] if event.kind not in FIRST_WAYS]
         return [
             (
-                way_in_words(one) if recent else "",
-                " · ".join((str(ACCOUNT_ACTS[one.kind]), date_time(one.at), self._by(one, names))),
+                way_in_words(event) if recent else "",
+                " · ".join((str(ACCOUNT_ACTS[event.kind]), date_time(event.at), self._by(event, names))),
             )
-            for one in shown
+            for event in events
         ]
 
-    def _by(self, one: Opening, names: NamesThen) -> str:
-        return as_maker(one.kind, self._who(one.asked_by, one.approved_by, one.at, names))
+    def _by(self, event: Opening, names: NamesThen) -> str:
+        return as_maker(event.kind, self._who(event.asked_by, event.approved_by, event.at, names))
 
-    def _who(self, asker: str, approver: str, at: dt.datetime, names: NamesThen) -> str:
-        if asker != SYSTEM.id:
-            return names.both(asker, approver or asker, at)
+    def _who(self, requester: str, approver: str, at: dt.datetime, names: NamesThen) -> str:
+        if requester != SYSTEM.id:
+            return names.both(requester, approver or requester, at)
         if at in self.operators:
             return f"{by_command(self.operators[at])} · {_('Done alone, without a second person')}"
         return str(_("The system or a command of the operator, without a second person"))
 
     @property
     def alarms(self) -> list[str]:
-        """What no reader may overlook."""
+        """The warnings that the report must highlight."""
         return list(alarms_of(self.warrant))
 
     def told(self, names: NamesThen) -> str:
-        """Return who has given the position or order, and when; empty where two others have."""
-        one = self.warrant
-        if one.entered is None:
+        """Describe who granted the position or order and when, or return "" if two other people granted it."""
+        warrant = self.warrant
+        if warrant.entered is None:
             return str(_("The register shows no position or order for this act."))
-        if one.given is Given.BY_TWO:
+        if warrant.given is Given.BY_TWO:
             return ""
-        alone = names.shown(one.asked_by, one.entered)
-        who = alone if self.needed_one else self._who(one.asked_by, one.approved_by, one.entered, names)
-        return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(one.entered), who=who))
+        requester_name = names.shown(warrant.asked_by, warrant.entered)
+        authors = (
+            requester_name
+            if self.needed_one
+            else self._who(warrant.asked_by, warrant.approved_by, warrant.entered, names)
+        )
+        return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(warrant.entered), who=authors))
 
 
 @dataclass(frozen=True, slots=True)
 class Signed:
-    """The files of a plan as they stood at a signature."""
+    """A plan's files, grouped by their state at the time of a signature."""
 
     files: Sequence[FileView]
-    superseded: Sequence[FileView]  # by then
+    superseded: Sequence[FileView]  # already replaced at the time of the signature
     later: Sequence[FileView]
 
 
 @dataclass(frozen=True, slots=True)
 class Shortcut:
-    """A resolution, and the corrections since, of each of which the unit has declared that the substance stays."""
+    """A committee resolution and the later corrections, which the unit declared not to change the substance."""
 
     resolution: DecisionView
     declared: Sequence[SendingView]
 
 
 def alarms_of(warrant: Warrant) -> Iterator[str]:
-    """Yield in words where somebody was no mere holder of a position that others gave."""
+    """Yield a warning if the person was an administrator, or took part in granting their own position."""
     if warrant.administrator:
         yield _("was an administrator at that moment")
     if warrant.given is Given.BY_SELF:
@@ -124,77 +137,112 @@ def alarms_of(warrant: Warrant) -> Iterator[str]:
 
 
 def recent_ways(warrant: Warrant, at: dt.datetime) -> list[Opening]:
-    """Return the ways into an account that others have had a hand in shortly before an act."""
-    return [one for one in warrant.ways_in if at - one.at <= RECENT]
+    """Return the events shortly before an action that could have given others access to the account."""
+    return [event for event in warrant.ways_in if at - event.at <= RECENT]
 
 
-def way_in_words(one: Opening) -> str:
-    """Return the mark of a recent one."""
-    if one.kind in FIRST_WAYS:
+def way_in_words(event: Opening) -> str:
+    """Return the warning for a recent event that could have given others access to an account."""
+    if event.kind in FIRST_WAYS:
         return str(_("new account, first accessed through another person"))
     return str(_("another person could get into this account shortly before"))
 
 
-def rights_of(read: Reading, acts: Iterable[Act], lines: Sequence[HistoryEntry]) -> dict[Act, Right]:
-    """Return by what right each act of a person was done; `lines` are those about decided papers."""
-    attested = {(one.actor, one.capacity, one.at): mapping(one.details.get(AUTHORITY)) for one in lines}
-    found: dict[Act, tuple[Warrant, bool]] = {}
-    for act in dict.fromkeys(acts):
-        person, capacity, at = act
-        if kept := attested.get(act):
-            found[act] = read_warrant(kept), True
+def rights_of(read: Reading, actions: Iterable[Act], lines: Sequence[HistoryEntry]) -> dict[Act, Right]:
+    """Return the evidence of authority for each action. `entries` are the audit entries of the decisions."""
+    attested = {(entry.actor, entry.capacity, entry.at): mapping(entry.details.get(AUTHORITY)) for entry in lines}
+    warrants: dict[Act, tuple[Warrant, bool]] = {}
+    for action in dict.fromkeys(actions):
+        person, capacity, at = action
+        if logged_authority := attested.get(action):
+            warrants[action] = read_warrant(logged_authority), True
         elif person not in {"", SYSTEM.id}:
-            found[act] = warrant_of(read.session, Actor(person, capacity), at), False
-    moments = {one.entered for one, _is in found.values() if one.entered and one.given is Given.BY_SYSTEM}
-    moments |= {way.at for one, _is in found.values() for way in one.ways_in if way.asked_by == SYSTEM.id}
+            warrants[action] = warrant_of(read.session, Actor(person, capacity), at), False
+    moments = {
+        warrant.entered
+        for warrant, _attested in warrants.values()
+        if warrant.entered and warrant.given is Given.BY_SYSTEM
+    }
+    moments |= {
+        event.at for warrant, _attested in warrants.values() for event in warrant.ways_in if event.asked_by == SYSTEM.id
+    }
     operators = operators_then(read.session, moments)
-    by_one = {act: (one.asked_by, one.entered) for act, (one, _is) in found.items() if one.given is Given.BY_ONE}
-    requested = staffing_requests_at(read.session, {at for _person, at in by_one.values() if at is not None})
-    own_matter = {act for act, entry in by_one.items() if entry not in requested}
+    granted_by_one = {
+        action: (warrant.asked_by, warrant.entered)
+        for action, (warrant, _attested) in warrants.items()
+        if warrant.given is Given.BY_ONE
+    }
+    requested = staffing_requests_at(read.session, {at for _person, at in granted_by_one.values() if at is not None})
+    needed_no_approval = {action for action, entry in granted_by_one.items() if entry not in requested}
     return {
-        act: Right(one, is_attested, act[2], operators, act in own_matter) for act, (one, is_attested) in found.items()
+        action: Right(warrant, is_attested, action[2], operators, action in needed_no_approval)
+        for action, (warrant, is_attested) in warrants.items()
     }
 
 
 def rights_to_skip(read: Reading, skips: Iterable[LeftOutView]) -> dict[tuple[str, dt.datetime], Right]:
-    """Return the same of all who have skipped a step, by person and moment; being administrators is no alarm."""
-    rights = rights_of(read, [(who, ADMIN, one.at) for one in skips for who in one.people], ())
+    """Return the evidence of authority for everybody who skipped a step, by person and time.
+
+    Being an administrator causes no warning here.
+    """
+    rights = rights_of(read, [(person_id, ADMIN, skip.at) for skip in skips for person_id in skip.people], ())
     return {
-        (who, at): replace(one, warrant=replace(one.warrant, administrator=False), needed_one=False)
-        for (who, _capacity, at), one in rights.items()
+        (person_id, at): replace(right, warrant=replace(right.warrant, administrator=False), needed_one=False)
+        for (person_id, _capacity, at), right in rights.items()
     }
 
 
 def people_in(rights: Collection[Right]) -> set[str]:
-    """Return who has asked for or approved any of them."""
-    given: list[Warrant | Opening] = [one.warrant for one in rights]
-    given += [way for one in rights for way in one.warrant.ways_in]
-    return {who for one in given for who in (one.asked_by, one.approved_by) if who}
+    """Return the IDs of all requesters and approvers that the evidence mentions."""
+    records: list[Warrant | Opening] = [right.warrant for right in rights]
+    records += [event for right in rights for event in right.warrant.ways_in]
+    return {person_id for record in records for person_id in (record.asked_by, record.approved_by) if person_id}
 
 
 def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> Signed:
-    """Return what was signed with an edition at a moment, and what else is with the plan as a whole."""
-    own = [file for one in page.editions if one.number == edition for file in one.files]
-    there = [file for file in page.files if not file.came_after(at)]
-    gone = [file for file in there if any(not one.came_after(at) for one in file.superseded_by)]
+    """Return the files that a signature at a given time covered, and the plan's superseded and later files."""
+    edition_files = [file for candidate in page.editions if candidate.number == edition for file in candidate.files]
+    existing = [file for file in page.files if not file.came_after(at)]
+    superseded = [
+        file for file in existing if any(not replacement.came_after(at) for replacement in file.superseded_by)
+    ]
     later = [file for file in page.files if file.came_after(at)]
-    return Signed([*own, *(file for file in there if file not in gone)], gone, later)
+    return Signed([*edition_files, *(file for file in existing if file not in superseded)], superseded, later)
 
 
 def decided_before(page: PlanPage, file: FileView) -> DecisionView | None:
-    """Return the last decision on an edition that a file of the plan as a whole came after."""
-    before = [one for one in page.decisions if one.edition and not one.correction and file.came_after(one.at)]
-    return max(before, key=lambda one: (one.at, one.id), default=None)
+    """Return the latest decision on an edition that was made before a plan-level file was added."""
+    earlier = [
+        decision
+        for decision in page.decisions
+        if decision.edition and not decision.correction and file.came_after(decision.at)
+    ]
+    return max(earlier, key=lambda decision: (decision.at, decision.id), default=None)
 
 
 def shortcut_to(page: PlanPage, edition: int | None, done: Sequence[HistoryEntry]) -> Shortcut | None:
-    """Return how the process itself took an edition past the committee; None where anything else did."""
+    """Return the corrections through which the process let an edition bypass the committee.
+
+    Return None if the edition bypassed the committee for any other reason.
+    """
     resolution = last_resolution(page)
     if resolution is None or not resolution.consents or resolution.outcome == Outcome.SKIPPED:
         return None
-    since = [one for one in page.sendings if one.at >= resolution.at and one.edition != resolution.edition]
-    written = [one for one in since if one.element_id != SIGNING]
-    said = ((one, mapping(one.details.get("variables"))) for one in done if one.element_id == CORRECTING)
-    same = {(one.at, one.actor, CORRECTING) for one, values in said if values.get("substance_changed") is False}
-    is_declared = all((one.at, one.actor, one.element_id) in same for one in written)
-    return Shortcut(resolution, written) if written and written[-1].edition == edition and is_declared else None
+    later_submissions = [
+        submission
+        for submission in page.sendings
+        if submission.at >= resolution.at and submission.edition != resolution.edition
+    ]
+    corrections = [submission for submission in later_submissions if submission.element_id != SIGNING]
+    answers = ((entry, mapping(entry.details.get("variables"))) for entry in done if entry.element_id == CORRECTING)
+    declarations = {
+        (entry.at, entry.actor, CORRECTING) for entry, values in answers if values.get("substance_changed") is False
+    }
+    is_declared = all(
+        (correction.at, correction.actor, correction.element_id) in declarations for correction in corrections
+    )
+    return (
+        Shortcut(resolution, corrections)
+        if corrections and corrections[-1].edition == edition and is_declared
+        else None
+    )

@@ -29,20 +29,20 @@ MOST_FINDINGS: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What a verification has seen; of what does not hold the first ones, and how many there are."""
+    """The result of a verification. It lists only the first findings, and `wrong` counts all of them."""
 
     chains: int
     lines: int
     erased: int
     anchors: int
-    outside: int  # of the anchors, those that were read where the worker has sent them
-    signed: bool  # there was a key to check their signatures with
+    outside: int  # the number of anchors that were read from the export folder
+    signed: bool  # whether a public key was available to check the anchors' signatures
     heads: str
     wrong: int
-    findings: list[tuple[str, int, str]]  # instance, line, reason
+    findings: list[tuple[str, int, str]]  # instance, entry number, reason
     anchor_findings: list[tuple[int, str]]
-    last_anchor: str = ""  # its moment; empty without one, and in results that were kept without it
-    unanchored: int = 0  # lines that no anchor holds
+    last_anchor: str = ""  # the last anchor's time; empty if there is none, and in older results
+    unanchored: int = 0  # the number of entries that no anchor covers
 
     @property
     def anchored_at(self) -> dt.datetime | None:
@@ -62,16 +62,18 @@ def running_check(session: Session, now: dt.datetime) -> QueuedJob | None:
 
 
 def result_of(run: AuditRun) -> Result | None:
-    """Return what a verification found; None until it has ended well."""
+    """Return the result of a verification, or None if it has not finished successfully."""
     return Result(**json.loads(run.result)) if run.result else None
 
 
 def keep_run(uow: UnitOfWork, kind: str) -> AuditRun:
-    """Keep that the actor has asked for a verification or an export."""
-    run = AuditRun(kind=kind, person_id=uow.actor.id, started_at=uow.now, seen_at=uow.now, done=0, total=0, result="")
-    uow.session.add(run)
+    """Record that the actor requested a verification or an export."""
+    audit_run = AuditRun(
+        kind=kind, person_id=uow.actor.id, started_at=uow.now, seen_at=uow.now, done=0, total=0, result=""
+    )
+    uow.session.add(audit_run)
     uow.session.flush()
-    return run
+    return audit_run
 
 
 def request_check(uow: UnitOfWork) -> None:
@@ -82,16 +84,19 @@ def request_check(uow: UnitOfWork) -> None:
 
 
 def public_keys(settings: Settings) -> list[PublicKey]:
-    """Return the public keys beside the one that signs, those of earlier years too; the pages never read that one."""
+    """Return the public keys in the signing key's folder, including older ones.
+
+    The web server never reads the signing key itself.
+    """
     if settings.audit_key is None:
         return []
-    found = []
+    keys = []
     for path in sorted(settings.audit_key.parent.glob("*.pub")):
         try:
-            found.append(PublicKey.read(path))
+            keys.append(PublicKey.read(path))
         except (EngineError, OSError):
-            continue  # of something else; anchors under a key that is missing are findings
-    return found
+            continue  # Not an audit key. An anchor whose key is missing is reported as a finding.
+    return keys
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,15 +121,15 @@ class Verifier(QueueRunner[VerifyAudit]):
     @override
     def run(self, payload: VerifyAudit, progress: Progress, /) -> Save:
         result = json.dumps(asdict(self._verify(progress)))
-        ended = update(AuditRun).filter_by(id=payload.run_id).values(result=result, **asdict(progress))
-        return lambda uow: uow.session.execute(ended.values(seen_at=uow.now, ended_at=uow.now))
+        statement = update(AuditRun).filter_by(id=payload.run_id).values(result=result, **asdict(progress))
+        return lambda uow: uow.session.execute(statement.values(seen_at=uow.now, ended_at=uow.now))
 
     def _verify(self, progress: Progress) -> Result:
         keys = public_keys(self._settings)
         with AnchorSeries(keys) as series:
-            last = self._add_outside(series)
-            outside = series.count
-            series.add(self._own_after(last))
+            last_exported = self._add_outside(series)
+            exported_count = series.count
+            series.add(self._own_after(last_exported))
             report = self._engine.verify_audit(progress.report, anchors=series)
             last_at, covered = series.last_at, series.covered
         return Result(
@@ -132,29 +137,31 @@ class Verifier(QueueRunner[VerifyAudit]):
             lines=report.entries,
             erased=report.erased,
             anchors=report.anchors,
-            outside=outside,
+            outside=exported_count,
             signed=bool(keys),
             heads=report.heads,
             wrong=len(report.findings) + len(report.anchor_findings),
-            findings=[(one.instance_id, one.seq, one.reason) for one in report.findings[:MOST_FINDINGS]],
-            anchor_findings=[(one.sequence, one.reason) for one in report.anchor_findings[:MOST_FINDINGS]],
+            findings=[
+                (finding.instance_id, finding.seq, finding.reason) for finding in report.findings[:MOST_FINDINGS]
+            ],
+            anchor_findings=[(finding.sequence, finding.reason) for finding in report.anchor_findings[:MOST_FINDINGS]],
             last_anchor=last_at.isoformat() if last_at is not None else "",
             unanchored=max(0, report.entries - covered),
         )
 
     def _add_outside(self, series: AnchorSeries) -> int:
-        """Take in the anchors that were sent to the folder, where it can be read; returns the number of the last."""
+        """Add the anchors in the export folder, if it is readable, and return their highest number or 0."""
         folder, last = self._settings.audit_export_dir, 0
         if folder is None or not any(os.access(path, os.R_OK) for path in folder.glob("anchor-*.txt")):
             return last
 
-        def numbered() -> Iterator[SignedAnchor]:
+        def read_and_track_last() -> Iterator[SignedAnchor]:
             nonlocal last
             for signed in read_anchors(folder):
                 yield signed
                 last = max(last, signed.anchor.sequence)
 
-        series.add(numbered())
+        series.add(read_and_track_last())
         series.compare(self._engine.anchors())
         return last
 

@@ -1,4 +1,4 @@
-"""How the proof of the trail stands, for the top of the auditor's page."""
+"""Collects the verification status of the audit log, for the top of the auditor's page."""
 
 from __future__ import annotations
 
@@ -17,34 +17,38 @@ from workflows.core.jobs.models import QueuedJob
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """The last verification and the last export, with the names that they need."""
+    """The latest verification and the latest export, with the names needed to display them."""
 
     check: AuditRun | None
     running: QueuedJob | None
     result: verification.Result | None
     export: AuditRun | None
     names: NamesThen
-    titles: Mapping[str, str]  # by instance, of those with findings; empty of one that is gone or about nothing
-    anchored_since: dt.datetime | None  # of an anchor that the verification has not seen
-    next_anchor: dt.datetime | None  # when it is due; None before the first
+    titles: Mapping[str, str]  # for each instance with findings; empty if it is deleted or has no business key
+    anchored_since: dt.datetime | None  # the latest anchor's time, if the verification did not include it
+    next_anchor: dt.datetime | None  # when the next anchor is due; None before the first anchor
     now: dt.datetime
 
 
 def proof_of(read: Reading) -> Proof:
-    """Return how it stands."""
+    """Return the current verification status."""
     check, export = (verification.latest(read.session, kind) for kind in (verification.CHECK, verification.EXPORT))
     result = verification.result_of(check) if check is not None else None
     keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
     subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
-    latest, seen = latest_anchor_at(read.session), result.anchored_at if result is not None else None
+    latest, verified_until = latest_anchor_at(read.session), result.anchored_at if result is not None else None
     return Proof(
         check=check,
         running=verification.running_check(read.session, read.now),
         result=result,
         export=export,
-        names=directory().names_then(read.session, [run.person_id for run in (check, export) if run is not None]),
-        titles={run: subjects[key].title if key in subjects else key for run, key in keys.items()},
-        anchored_since=latest if latest is not None and seen is not None and latest > seen else None,
+        names=directory().names_then(
+            read.session, [audit_run.person_id for audit_run in (check, export) if audit_run is not None]
+        ),
+        titles={instance_id: subjects[key].title if key in subjects else key for instance_id, key in keys.items()},
+        anchored_since=latest
+        if latest is not None and verified_until is not None and latest > verified_until
+        else None,
         next_anchor=latest + composition().settings.audit_interval if latest is not None else None,
         now=read.now,
     )

@@ -1,4 +1,4 @@
-"""The buttons of the auditor: verify the whole trail, and take it along to verify it elsewhere."""
+"""Views that verify the whole audit log, or export it for verification elsewhere."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from web.core.permissions.route_guards import background, requires_role
 from web.core.text.formatting import bangkok_date
 from workflows.organization.authority import AUDITOR
 
-PATIENCE: Final = 2.0  # seconds: what is verified by then needs no bar
+PATIENCE: Final = 2.0  # A verification that finishes within this time needs no progress bar.
 
 
 @blueprint.post("/check")
 @requires_role(AUDITOR)
 def check() -> Response:
-    """Begin to verify all chains and anchors, unless that goes on already."""
-    parts = composition()
+    """Start verifying all chains and anchors, unless a verification is already running."""
+    services = composition()
     transact(verification.request_check)
-    verifier = verification.Verifier(parts.engine, parts.settings)
-    verifier(parts.engine.clock.now())
+    verifier = verification.Verifier(services.engine, services.settings)
+    verifier(services.engine.clock.now())
     verifier.wait(PATIENCE)
     return redirect(url_for("audit.index"), code=303)
 
@@ -42,7 +42,7 @@ def check() -> Response:
 @requires_role(AUDITOR)
 @background
 def progress() -> str:
-    """Tell the page how far the verification is."""
+    """Render the progress of the verification."""
     with reading() as read:
         return render_template("audit/_proof.html", proof=proof_of(read))
 
@@ -50,29 +50,29 @@ def progress() -> str:
 @blueprint.post("/export")
 @requires_role(AUDITOR)
 def export() -> Response:
-    """Answer what `saanphaen audit export --history` writes, as one file; it is kept who took it."""
+    """Download the output of `saanphaen audit export --history` as a ZIP file, and record who requested it."""
     today = bangkok_date(transact(lambda uow: verification.keep_run(uow, verification.EXPORT).started_at))
     try:
-        packed = _packed()
+        zip_file = _packed()
     except OSError:
         flash(_("The server has no disk space for the export. Ask the operator for it: saanphaen audit export."), "due")
         return redirect(url_for("audit.index"), code=303)
-    return download(packed, f"audit-{today}.zip", "application/zip")
+    return download(zip_file, f"audit-{today}.zip", "application/zip")
 
 
 def _packed() -> IO[bytes]:
-    """Return the export in a file without a name, which goes when it is closed."""
-    parts = composition()
-    with tempfile.TemporaryDirectory(prefix="saanphaen-audit-") as name, ExitStack() as unfinished:
+    """Return the export as a temporary ZIP file, which is deleted when it is closed."""
+    services = composition()
+    with tempfile.TemporaryDirectory(prefix="saanphaen-audit-") as name, ExitStack() as cleanup:
         folder = Path(name)
-        for signed in parts.engine.anchors():
+        for signed in services.engine.anchors():
             write_anchor(folder, signed)
-        write_guide(folder, verification.public_keys(parts.settings))
-        write_history(parts.engine, folder / "history.txt", lambda _done, _total: None)
-        packed = unfinished.enter_context(tempfile.TemporaryFile())
-        with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        write_guide(folder, verification.public_keys(services.settings))
+        write_history(services.engine, folder / "history.txt", lambda _done, _total: None)
+        zip_file = cleanup.enter_context(tempfile.TemporaryFile())
+        with zipfile.ZipFile(zip_file, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
             for path in sorted(folder.iterdir()):
                 archive.write(path, path.name)
-        packed.seek(0)
-        unfinished.pop_all()
-    return packed
+        zip_file.seek(0)
+        cleanup.pop_all()
+    return zip_file

@@ -1,4 +1,4 @@
-"""The auditor's page: one search in all registers, a page at a time or as a spreadsheet."""
+"""The auditor's search pages. All logs share one search form, with paged results and a spreadsheet export."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 @blueprint.get("")
 @requires_role(AUDITOR)
 def index() -> ResponseReturnValue:
-    """Search the histories of all runs."""
+    """Search the histories of all process instances."""
     return _search(HISTORIES)
 
 
@@ -84,88 +84,108 @@ def open_data() -> ResponseReturnValue:
 @blueprint.get("/authority")
 @requires_role(AUDITOR)
 def authority() -> ResponseReturnValue:
-    """Search who changed who may."""
+    """Search who changed appointments, acting orders and other authority."""
     return _search(AUTHORITY)
 
 
 @blueprint.post("/search")
 @requires_role(AUDITOR)
 def search() -> ResponseReturnValue:
-    """Take the form, and lead to what it finds: a name that was typed does not belong into an address."""
+    """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
     return _search(next((one for one in REGISTERS if one.endpoint == request.form.get("register")), HISTORIES))
 
 
 def _search(register: Register) -> ResponseReturnValue:
-    typed = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
+    form_data = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
     before = request.args.get("before", "")
     with reading() as read:
-        form, asked = search_form(read, typed, register.acts(), of_plans=register.of_plans)
-        searched = f"{url_for(register.endpoint)}?{_query(typed, asked)}"
+        form, criteria = search_form(read, form_data, register.acts(), of_plans=register.of_plans)
+        search_url = f"{url_for(register.endpoint)}?{_query(form_data, criteria)}"
         if request.method == "POST" and not form.errors:
-            return redirect(f"{searched}#lists", code=303)
+            return redirect(f"{search_url}#lists", code=303)
         if "sheet" in request.args and not form.errors:
-            whole = list(islice(_all(read, register, asked), IN_A_SHEET + 1))
-            if len(whole) <= IN_A_SHEET:
-                return download_sheet(_sheet(register, whole), "xlsx")
-            told = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=IN_A_SHEET)
-            add_error(form, "first", told)
-        found = () if form.errors else register.find(read, asked, before, ON_A_PAGE + 1)
-        shown, pagination = cursor_page("before", found, ON_A_PAGE, lambda row: row.place)
+            all_results = list(islice(_all(read, register, criteria), IN_A_SHEET + 1))
+            if len(all_results) <= IN_A_SHEET:
+                return download_sheet(_sheet(register, all_results), "xlsx")
+            message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=IN_A_SHEET)
+            add_error(form, "first", message)
+        results = () if form.errors else register.find(read, criteria, before, ON_A_PAGE + 1)
+        page_results, pagination = cursor_page("before", results, ON_A_PAGE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
             registers=REGISTERS,
             register=register,
             proof=proof_of(read),
             form=form,
-            plans=_plans(read, asked),
-            is_narrowed=any(astuple(asked)),
-            found=shown,
-            searched=searched,
-            elsewhere=_elsewhere(read, register, typed, asked),
+            plans=_plans(read, criteria),
+            is_narrowed=any(astuple(criteria)),
+            found=page_results,
+            searched=search_url,
+            elsewhere=_elsewhere(read, register, form_data, criteria),
             pagination=pagination,
         )
     return page, 422 if form.errors else 200
 
 
-def _query(typed: Mapping[str, list[str]], asked: Asked) -> str:
-    """Return a search as a part of an address: the person by id, whether chosen or found by the name that was typed."""
-    kept = {name: values for name, values in typed.items() if not name.startswith(_PERSON)} | {_PERSON: [asked.person]}
-    return urlencode([(name, value) for name, values in kept.items() for value in values if value])
+def _query(form_data: Mapping[str, list[str]], criteria: Asked) -> str:
+    """Encode a search as a query string. The person is given by ID, even if the user typed a name."""
+    parameters = {name: values for name, values in form_data.items() if not name.startswith(_PERSON)} | {
+        _PERSON: [criteria.person]
+    }
+    return urlencode([(name, value) for name, values in parameters.items() for value in values if value])
 
 
-def _elsewhere(read: Reading, shown: Register, typed: Mapping[str, list[str]], asked: Asked) -> list[tuple[str, str]]:
-    """Return title and address of the other registers that have lines of the person, in the same days."""
-    if not asked.person:
+def _elsewhere(
+    read: Reading, current: Register, form_data: Mapping[str, list[str]], criteria: Asked
+) -> list[tuple[str, str]]:
+    """Return the title and URL of each other log that has entries for the same person and dates."""
+    if not criteria.person:
         return []
-    wide = replace(asked, unit="", cycle="", act="")
-    query = _query({name: values for name, values in typed.items() if name.startswith(_DAYS)}, wide)
-    others = (one for one in REGISTERS if one is not shown and one.find(read, wide, "", 1))
-    return [(str(one.title), f"{url_for(one.endpoint)}?{query}#lists") for one in others]
+    person_criteria = replace(criteria, unit="", cycle="", act="")
+    query = _query({name: values for name, values in form_data.items() if name.startswith(_DAYS)}, person_criteria)
+    others = (
+        register for register in REGISTERS if register is not current and register.find(read, person_criteria, "", 1)
+    )
+    return [(str(register.title), f"{url_for(register.endpoint)}?{query}#lists") for register in others]
 
 
-def _plans(read: Reading, asked: Asked) -> list[tuple[str, str]]:
-    """Return the plans of the unit that is searched for, each as its cycle and unit: they have a report."""
-    found = read.session.execute(asked.plans().limit(ON_A_PAGE)) if asked.unit else ()
-    return [(cycle, asked.unit) for _id, _key, cycle in found]
+def _plans(read: Reading, criteria: Asked) -> list[tuple[str, str]]:
+    """Return the cycle and unit of each plan of the chosen unit, for links to their audit reports."""
+    rows = read.session.execute(criteria.plans().limit(ON_A_PAGE)) if criteria.unit else ()
+    return [(cycle, criteria.unit) for _id, _key, cycle in rows]
 
 
-def _all(read: Reading, register: Register, asked: Asked) -> Iterator[Found]:
+def _all(read: Reading, register: Register, criteria: Asked) -> Iterator[Found]:
     before = ""
-    while found := register.find(read, asked, before, _AT_ONCE):
-        yield from found
-        before = found[-1].place
+    while results := register.find(read, criteria, before, _AT_ONCE):
+        yield from results
+        before = results[-1].place
 
 
-def _sheet(register: Register, found: list[Found]) -> Sheet:
+def _sheet(register: Register, results: list[Found]) -> Sheet:
     headings = (
-        _("Day"), _("Time"), _("About"), _("Action type"), _("Outcome"), _("Reason"), _("Person"), _("Details"),
+        _("Day"),
+        _("Time"),
+        _("About"),
+        _("Action type"),
+        _("Outcome"),
+        _("Reason"),
+        _("Person"),
+        _("Details"),
         _("Proof"),
-    )  # fmt: skip
+    )
     rows = (
         (
-            bangkok_date(one.at), clock_time(one.at), one.about, one.act, one.outcome, one.comment, one.who,
-            "\n".join([*one.facts, *one.hashes]), one.proof,
+            bangkok_date(result.at),
+            clock_time(result.at),
+            result.about,
+            result.act,
+            result.outcome,
+            result.comment,
+            result.who,
+            "\n".join([*result.facts, *result.hashes]),
+            result.proof,
         )
-        for one in found
-    )  # fmt: skip
+        for result in results
+    )
     return Sheet(str(register.title), headings, rows)

@@ -28,7 +28,7 @@ from workflows.organization.approvals.models import ApprovalRequest
 
 @dataclass(frozen=True, slots=True)
 class ValueEntry:
-    """One number. Without a series, it describes the catalogue's whole area."""
+    """One submitted number. If it names no series, it describes the catalogue's whole area."""
 
     measure_id: int
     period: str
@@ -57,39 +57,39 @@ class SubmitValues(Submission):
 
     @override
     def entry_keys(self, session: Session) -> Sequence[Hashable]:
-        defaults = (
+        default_series_query = (
             select(Series.id)
             .join(Measure, Measure.id == Series.measure_id)
             .where(
-                Series.id.in_({one.series_id for one in self.entries if one.series_id}),
+                Series.id.in_({entry.series_id for entry in self.entries if entry.series_id}),
                 Series.area == Measure.catalogue,
                 Series.period_kind == Measure.period_kind,
                 Series.dimension_key == "",
             )
         )
         # An entry may name the series of the whole area or leave it out.
-        whole, source = set(session.scalars(defaults)), source_key(self.source)
+        default_series_ids, source = set(session.scalars(default_series_query)), source_key(self.source)
         return [
-            (source, one.measure_id, None if one.series_id in whole else one.series_id, one.period)
-            for one in self.entries
+            (source, entry.measure_id, None if entry.series_id in default_series_ids else entry.series_id, entry.period)
+            for entry in self.entries
         ]
 
     @override
     def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
         measures: dict[int, Measure] = {}
-        for index, one in enumerate(self.entries):
+        for index, entry in enumerate(self.entries):
             try:
-                if one.measure_id not in measures:
-                    measures[one.measure_id] = measure_of(uow.session, caller, one.measure_id)
-                kind = one.period_kind(uow.session)
-                require_fit(one.period, kind)
+                if entry.measure_id not in measures:
+                    measures[entry.measure_id] = measure_of(uow.session, caller, entry.measure_id)
+                kind = entry.period_kind(uow.session)
+                require_fit(entry.period, kind)
             except MeasureNotFound as error:
                 raise MeasureNotFound(f"entries.{index}: {error.message}", **error.facts) from error
             except (InvalidPeriod, PeriodMismatch) as error:
                 raise InvalidSubmission(f"entries.{index}.period: {error.message}") from error
-            if one.status != Status.ESTIMATE and one.period > containing(day_of(uow.now), kind):
+            if entry.status != Status.ESTIMATE and entry.period > containing(day_of(uow.now), kind):
                 raise InvalidSubmission(f"entries.{index}.period: A future period needs the status `estimate`.")
-        if len(catalogues := {one.catalogue for one in measures.values()}) > 1:
+        if len(catalogues := {measure.catalogue for measure in measures.values()}) > 1:
             raise InvalidSubmission("The measures belong to several units. Send one submission for each unit.")
         for index, change in enumerate(self.preview(uow).items):
             if change.outcome is Outcome.DUPLICATE:
@@ -97,10 +97,13 @@ class SubmitValues(Submission):
         return catalogues.pop()
 
     def preview(self, uow: UnitOfWork) -> Changes:
-        """Return what recording would change now. This checks no permission."""
-        origin, measures = Origin(channel=Channel.API, source=self.source), {one.measure_id for one in self.entries}
+        """Return the changes that recording the entries would make now. No permission is checked."""
+        origin, measure_ids = (
+            Origin(channel=Channel.API, source=self.source),
+            {entry.measure_id for entry in self.entries},
+        )
         observed = self._observations(uow.session)
-        return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measures)
+        return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measure_ids)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -112,26 +115,27 @@ class SubmitValues(Submission):
             changes = self.preview(uow).items
         except DomainError:  # `check` refuses such a draft, but its page must still open
             return ()
-        return [f"{one.outcome} {one.before} {one.before_source}" for one in changes]
+        return [f"{change.outcome} {change.before} {change.before_source}" for change in changes]
 
     @override
     def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
         origin = Origin(channel=Channel.API, source=self.source, reference=str(request.id), note=request.title)
-        catalogue, observed = self._observations(uow.session)
-        kept = [one for index, one in enumerate(observed) if index not in skipped]
-        recording.record(uow.session, catalogue, kept, origin, actor=uow.actor, now=uow.now, confirmed=True)
+        catalogue, observations = self._observations(uow.session)
+        to_record = [observation for index, observation in enumerate(observations) if index not in skipped]
+        recording.record(uow.session, catalogue, to_record, origin, actor=uow.actor, now=uow.now, confirmed=True)
 
     def _observations(self, session: Session) -> tuple[str, list[Observation]]:
+        """Return the code of the entries' catalogue, and the entries as observations."""
         catalogue = session.get_one(Measure, self.entries[0].measure_id).catalogue
         return catalogue, [
             Observation(
-                one.period,
-                one.number,
+                entry.period,
+                entry.number,
                 area=catalogue,
-                fiscal=is_fiscal(one.period_kind(session)),
-                status=one.status,
-                measure_id=one.measure_id,
-                series_id=one.series_id,
+                fiscal=is_fiscal(entry.period_kind(session)),
+                status=entry.status,
+                measure_id=entry.measure_id,
+                series_id=entry.series_id,
             )
-            for one in self.entries
+            for entry in self.entries
         ]

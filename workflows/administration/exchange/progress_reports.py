@@ -39,7 +39,7 @@ _REMEDIES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class ProgressEntry:
-    """The report on one project. None leaves the earlier value in force."""
+    """The report on one project. A field that is None keeps its earlier value."""
 
     project_id: int
     milestone: str
@@ -63,7 +63,7 @@ class SubmitProgress(Submission):
 
     @override
     def entry_keys(self, session: Session) -> Sequence[Hashable]:
-        return [(one.project_id, self.as_of) for one in self.entries]
+        return [(entry.project_id, self.as_of) for entry in self.entries]
 
     @override
     def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
@@ -71,7 +71,9 @@ class SubmitProgress(Submission):
         year = readable_year(uow.session, self.year_id, access, whole=False)
         if not first_day(year) <= self.as_of <= day_of(uow.now):
             raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
-        unreported = {one.project.id: one.status for one in progress_of(uow.session, year.id, self.as_of)}
+        unreported = {
+            progress.project.id: progress.status for progress in progress_of(uow.session, year.id, self.as_of)
+        }
         for index, report in self._reports(skipped).items():
             try:
                 readable_project(uow.session, year, report.project_id, access)
@@ -91,9 +93,10 @@ class SubmitProgress(Submission):
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
         statuses = statuses_of(uow.session, [self.year_id], day_of(uow.now))
-        reported = (statuses.get(one.project_id) for one in self.entries)
+        current_statuses = (statuses.get(entry.project_id) for entry in self.entries)
         return [
-            str([getattr(status, name) for name in ("report_id", *FIELDS)]) if status else "" for status in reported
+            str([getattr(status, name) for name in ("report_id", *FIELDS)]) if status else ""
+            for status in current_statuses
         ]
 
     @override
@@ -102,13 +105,14 @@ class SubmitProgress(Submission):
 
     def _reports(self, skipped: Collection[int]) -> dict[int, NewReport]:
         return {
-            index: NewReport(as_of=self.as_of, source=Source.API, **asdict(one))
-            for index, one in enumerate(self.entries)
+            index: NewReport(as_of=self.as_of, source=Source.API, **asdict(entry))
+            for index, entry in enumerate(self.entries)
             if index not in skipped
         }
 
 
-def _remedy(report: NewReport, last: Status | None) -> str:
+def _remedy(report: NewReport, last_status: Status | None) -> str:
+    """Return how the sender must correct an invalid report, or an empty string if the report is valid."""
     if report.percent is not None and (report.percent == COMPLETE) != (report.milestone == Milestone.FINISHED):
         return "Report 100 percent for finished work, and less for other work."
     if report.percent and report.milestone == Milestone.NOT_STARTED:
@@ -118,4 +122,4 @@ def _remedy(report: NewReport, last: Status | None) -> str:
     if report.expected_end and report.milestone == Milestone.STOPPED:
         return "Leave out the expected end of work that has stopped."
     report = replace(report, note=(report.note or "").strip())
-    return " ".join(_REMEDIES[code] for code in problems_of(report, last).values() if code)
+    return " ".join(_REMEDIES[code] for code in problems_of(report, last_status).values() if code)

@@ -1,4 +1,8 @@
-"""What a service account reads: the pages' rules, limited to its unit and those below it, without working copies."""
+"""Queries for the planning data that a service account can read.
+
+The access rules of the web interface apply, limited to the account's unit and the units below it. An account never
+reads working copies.
+"""
 
 from __future__ import annotations
 
@@ -29,13 +33,13 @@ from workflows.plans.states import EditionState
 
 def plans_of(caller: Caller) -> Select[Document]:
     """Return the query for the account's plans, joined with their cycles."""
-    its_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
-    joined = select(Document).join(Cycle, Cycle.id == Document.cycle_id).join(CycleUnit, its_unit)
-    return joined.where(_sight(caller).of_units())
+    is_plan_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
+    query = select(Document).join(Cycle, Cycle.id == Document.cycle_id).join(CycleUnit, is_plan_unit)
+    return query.where(_sight(caller).of_units())
 
 
 def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
-    """Return a plan. Raise `PlanNotFound` alike for an unknown one and for another unit's."""
+    """Return a plan. Raise `PlanNotFound` both if it does not exist and if it belongs to another unit."""
     if (document := session.scalar(plans_of(caller).where(Document.id == plan_id))) is None:
         raise PlanNotFound(f"This account can read no plan with the id {plan_id}.")
     return document
@@ -44,14 +48,16 @@ def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
 def editions_of(session: Session, caller: Caller, document: Document) -> dict[int, tuple[Edition, PlanFile | None]]:
     """Return the readable sealed editions of a visible plan by number, each with its content file if it has one."""
     reader = reader_of(_position(caller), document)
-    ids = readable(session, document, reader, tuple).editions
+    edition_ids = readable(session, document, reader, tuple).editions
     files = {
         edition.id: file
         for edition, file in contents_of(session, document)
         if reads_file(reader, file.role, withheld=file.withheld)
     }
-    sealed = select(Edition).where(Edition.id.in_(ids), Edition.state != EditionState.DRAFT).order_by(Edition.number)
-    return {one.number: (one, files.get(one.id)) for one in session.scalars(sealed)}
+    sealed_query = (
+        select(Edition).where(Edition.id.in_(edition_ids), Edition.state != EditionState.DRAFT).order_by(Edition.number)
+    )
+    return {edition.number: (edition, files.get(edition.id)) for edition in session.scalars(sealed_query)}
 
 
 def searchable(session: Session, caller: Caller, cycle: str) -> dict[str, Source]:
@@ -68,12 +74,12 @@ def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str =
     return extent_of(session, _sight(caller), now).cut(unit=unit)
 
 
-def masked_deadline(caller: Caller, item: WorkItem) -> WorkItem:
+def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
     """Hide from a plan's partner which other office is asked for its opinion, by naming only the province."""
-    if (item.process_id, item.element_id) != OPINING or item.unit == caller.unit:
-        return item
-    reader = reader_of(_position(caller), replace(item, unit=item.business_key.partition("/")[2]))
-    return item if reader in KNOWS_SPEAKERS else replace(item, unit=item.home)
+    if (work_item.process_id, work_item.element_id) != OPINING or work_item.unit == caller.unit:
+        return work_item
+    reader = reader_of(_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2]))
+    return work_item if reader in KNOWS_SPEAKERS else replace(work_item, unit=work_item.home)
 
 
 def budget_access(caller: Caller) -> BudgetAccess:
@@ -82,9 +88,12 @@ def budget_access(caller: Caller) -> BudgetAccess:
 
 
 def measures_of(caller: Caller) -> ColumnElement[bool]:
-    """Return the condition for the account's measures. As on the pages, a cluster reads no province's catalogue."""
-    own = true() if caller.is_national else (Measure.catalogue == caller.unit) | (Measure.owner == caller.unit)
-    return own & Measure.archived_at.is_(None)
+    """Return the SQL condition for the measures that the account can read.
+
+    As in the web interface, a cluster cannot read a province's catalogue.
+    """
+    is_visible = true() if caller.is_national else (Measure.catalogue == caller.unit) | (Measure.owner == caller.unit)
+    return is_visible & Measure.archived_at.is_(None)
 
 
 def measure_of(session: Session, caller: Caller, measure_id: int) -> Measure:

@@ -52,7 +52,7 @@ class Submission(Command):
 
     @abstractmethod
     def entry_keys(self, session: Session) -> Sequence[Hashable]:
-        """Return what each entry describes. A later entry with the same key corrects it."""
+        """Return a key for each entry's subject. A later entry with the same key corrects the earlier one."""
 
     @abstractmethod
     def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
@@ -63,7 +63,7 @@ class Submission(Command):
         """Record the entries, except those at the skipped indexes."""
 
     def subject(self, actor: Actor) -> str:
-        """Return what identifies the submission among all requests."""
+        """Return the string that identifies the submission among all approval requests."""
         return f"{actor.id}:{hashlib.sha256(self.key.encode()).hexdigest()}"
 
     @override
@@ -89,7 +89,7 @@ class Submission(Command):
 
 
 def submit(uow: UnitOfWork, submission: Submission) -> ApprovalRequest:
-    """Store a draft. A repetition returns the first request in its present state."""
+    """Store a draft. If the same draft was submitted before, return the existing request."""
     take_turns(uow.session)
     if (earlier := latest_about(uow.session, submission.subject(uow.actor))) is not None:
         if command_of(earlier) != submission:
@@ -111,19 +111,25 @@ def submission_of(session: Session, caller: Caller, number: int) -> ApprovalRequ
 
 def corrected_entries(session: Session, request: ApprovalRequest) -> list[int]:
     """Return the indexes of a draft's entries for which a later draft has been confirmed."""
-    later = select(ApprovalRequest).filter_by(state=RequestState.APPROVED, unit=request.unit, kind=request.kind)
-    keys = {key for one in session.scalars(later.where(ApprovalRequest.id > request.id)) for key in _keys(session, one)}
-    return [index for index, key in enumerate(_keys(session, request)) if key in keys]
+    approved_query = select(ApprovalRequest).filter_by(
+        state=RequestState.APPROVED, unit=request.unit, kind=request.kind
+    )
+    corrected_keys = {
+        key
+        for one in session.scalars(approved_query.where(ApprovalRequest.id > request.id))
+        for key in _keys(session, one)
+    }
+    return [index for index, key in enumerate(_keys(session, request)) if key in corrected_keys]
 
 
 def _close_corrected(uow: UnitOfWork, confirmed: ApprovalRequest) -> None:
     """Close the earlier drafts that have nothing left to record."""
-    session, recorded = uow.session, set(_keys(uow.session, confirmed))
+    session, recorded_keys = uow.session, set(_keys(uow.session, confirmed))
     waiting = select(ApprovalRequest).filter_by(state=RequestState.WAITING, unit=confirmed.unit, kind=confirmed.kind)
-    for one in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
-        keys = _keys(session, one)
-        if not recorded.isdisjoint(keys) and len(corrected_entries(session, one)) == len(keys):
-            requests.expire(session, one.subject, uow.now)
+    for earlier_request in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
+        keys = _keys(session, earlier_request)
+        if not recorded_keys.isdisjoint(keys) and len(corrected_entries(session, earlier_request)) == len(keys):
+            requests.expire(session, earlier_request.subject, uow.now)
 
 
 def _keys(session: Session, request: ApprovalRequest) -> Sequence[Hashable]:

@@ -57,13 +57,14 @@ class Caller:
 
 
 def is_service(actor_id: str) -> bool:
-    """Tell whether an actor is a service account."""
+    """Return whether an actor is a service account."""
     return actor_id.startswith(ACTOR_PREFIX)
 
 
 def account_id_of(actor_id: str) -> int | None:
     """Return the id of the account that an actor stands for, or None for any other actor."""
     digits = actor_id.removeprefix(ACTOR_PREFIX)
+    # More than 18 digits might not fit into a 64-bit ID.
     return int(digits) if is_service(actor_id) and digits.isdecimal() and not digits[18:] else None
 
 
@@ -98,7 +99,7 @@ def units_of(session: Session, caller: Caller) -> frozenset[str] | None:
 
 
 def sees(session: Session, caller: Caller, unit: str | None) -> bool:
-    """Tell whether an account sees a unit's records. Only national accounts see records without a unit."""
+    """Return whether an account sees a unit's records. Only national accounts see records without a unit."""
     return unit == caller.unit or (units := units_of(session, caller)) is None or unit in units
 
 

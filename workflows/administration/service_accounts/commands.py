@@ -100,13 +100,13 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
         return account
 
 
-def split_names(typed: str) -> tuple[str, ...]:
+def split_names(comma_separated: str) -> tuple[str, ...]:
     """Return the distinct entries of a comma-separated list."""
-    return tuple(dict.fromkeys(filter(None, map(str.strip, typed.split(",")))))
+    return tuple(dict.fromkeys(filter(None, map(str.strip, comma_separated.split(",")))))
 
 
 def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: str) -> tuple[ServiceAccount, str]:
-    """Create an account and its token without a second person, and record the operator's system account."""
+    """Create an account and its token without two-person approval, and record the operator's login name."""
     if uow.actor.id != SYSTEM.id or (account := changes.submit(uow, command).result) is None:
         raise NotAuthorized("Only the server's operator creates an account without a second person.")
     token = issue_token(uow, account.id)
@@ -127,7 +127,7 @@ def issue_token(uow: UnitOfWork, account_id: int) -> str:
 
 
 def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> None:
-    """End an account at once. This needs no second person, because a leaked token cannot wait."""
+    """Revoke an account at once. This needs no two-person approval, because a leaked token is urgent."""
     account = _locked(uow, account_id)
     if account.revoked_at is None:
         account.revoked_at = uow.now
@@ -147,9 +147,9 @@ def _require_administrator(uow: UnitOfWork) -> None:
         raise NotAuthorized("Only administrators manage service accounts.", act=ACTION)
 
 
-def _is_line(typed: str) -> bool:
-    visible = typed.replace("\u200b", "").replace("\xa0", " ")  # Pasted Thai text often has these spaces.
-    return bool(visible.strip()) and len(typed) <= MAX_TEXT and visible.isprintable()
+def _is_line(line: str) -> bool:
+    visible = line.replace("\u200b", "").replace("\xa0", " ")  # Pasted Thai text often has these spaces.
+    return bool(visible.strip()) and len(line) <= MAX_TEXT and visible.isprintable()
 
 
 def _expect(field: str, is_valid: object, expected: str) -> None:

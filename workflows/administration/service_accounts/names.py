@@ -1,4 +1,4 @@
-"""Names service accounts where pages name people."""
+"""Provides display names for service accounts, for pages that show who did something."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from workflows.administration.service_accounts.models import ServiceAccount
 
 
 def account_names(session: Session, actor_ids: Collection[str]) -> dict[str, str]:
-    """Return the names of the accounts among some actors, marked so that none passes for a person."""
-    actors = {key: actor for actor in actor_ids if actor and (key := account_id_of(actor))}
+    """Return the names of the service accounts among the actors, marked to distinguish them from people."""
+    actors = {account_id: actor for actor in actor_ids if actor and (account_id := account_id_of(actor))}
     if not actors:
         return {}
     rows = session.execute(select(ServiceAccount.id, ServiceAccount.name).where(ServiceAccount.id.in_(actors)))
-    return {actors[key]: f"{name} (API)" for key, name in rows}
+    return {actors[account_id]: f"{name} (API)" for account_id, name in rows}

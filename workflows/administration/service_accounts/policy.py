@@ -59,7 +59,10 @@ _RESERVED: Final = BodiesDecide(lawful_steps)
 def task_refusal(
     session: Session, at: dt.datetime, *, tenant: str, starter: str, groups: Collection[str], people: Collection[str]
 ) -> str:
-    """Check a task when it opens, because its candidates may be computed (engine.Tenancy)."""
+    """Return why a task may not go to its candidates, or an empty string if it may.
+
+    `engine.Tenancy` calls this function when the task opens, because the candidates may be computed.
+    """
     if tenant == NATION:
         return ""
     candidates = [*({one} for one in groups), *(Directory().groups_of(session, Actor(one), at) for one in people)]
@@ -71,10 +74,10 @@ def task_refusal(
 
 def positions_refusal(session: Session, tenant: str, positions: Collection[str]) -> str:
     """Return a refusal if all of these positions are in units unrelated to the tenant, or else an empty string."""
-    units = {split_group(one)[1] for one in positions}
+    units = {split_group(position)[1] for position in positions}
     if not units or any(
-        one in containing_units(tenant) or tenant in containing_units(one) or not session.get(Unit, one)
-        for one in units
+        unit in containing_units(tenant) or tenant in containing_units(unit) or not session.get(Unit, unit)
+        for unit in units
     ):
         return ""
     return (
@@ -130,7 +133,7 @@ class ServiceAuthority(Authority):
             raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
 
     def restricts(self, actor: Actor) -> bool:
-        """Tell the engine to describe the targets of service accounts' commands (engine.TargetPolicy)."""
+        """Return whether the engine must call `check_target` for the actor's commands (engine.TargetPolicy)."""
         return is_service(actor.id)
 
     def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
@@ -161,10 +164,11 @@ class ServiceAuthority(Authority):
 
 
 def _check_units(session: Session, caller: Caller, target: CommandTarget) -> None:
+    """Refuse a command whose tenants or unit variables are outside the account's units."""
     if caller.is_national:
         return
-    others = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
-    if others and others.difference(units_of(session, caller) or ()):
+    other_units = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
+    if other_units and other_units.difference(units_of(session, caller) or ()):
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
         is_unit = session.get(Unit, code) is not None
@@ -173,6 +177,7 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
 
 
 def _check_first_task(session: Session, target: CommandTarget) -> None:
+    """Refuse to start an instance whose first task would go to an unrelated unit."""
     positions = first_positions(target.processes[0], target.variables)
     for tenant in filter(None, target.tenants or ()):
         if refusal := positions_refusal(session, tenant, positions):
@@ -183,7 +188,7 @@ def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
     return [(name, code) for name in (UNIT, OFFICE) if isinstance(code := variables.get(name), str)]
 
 
-def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
+def _check_job(caller: Caller, action: str, target: CommandTarget) -> None:
     """Allow external jobs. In statutory work, only the diagram's output mappings decide what a result changes."""
     if refusal := statutory_processes.job_type_refusal(target.name):
         raise NotAuthorized(refusal)
@@ -194,36 +199,43 @@ def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
     if target.element_id in _reserved_steps(target.processes[0]):
         raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
     element = target.processes[0].elements.get(target.element_id)
-    is_mapped = act == "finish_job" and element is not None and element.outputs and not element.brings_all
+    is_mapped = action == "finish_job" and element is not None and element.outputs and not element.brings_all
     if target.variables and not is_mapped and _refusal(target.processes, target, statutory_processes.shipped_events()):
         raise DecidedByOthers("A job in statutory work returns variables only through its task's output mappings.")
 
 
 def _check_deployment(caller: Caller, target: CommandTarget) -> None:
+    """Refuse a deployment that the account may not make, or that could affect statutory processes."""
     if not caller.is_national:
         raise NotAuthorized("All units share the deployed processes, so only an account of the unit TH may deploy.")
-    ids = {process.id for process in target.processes}
-    _check_listed(caller.processes, ids, "process")
+    process_ids = {process.id for process in target.processes}
+    _check_listed(caller.processes, process_ids, "process")
     in_use = list(statutory_processes.with_called(target.versions(STATUTORY), target.versions))
     events = statutory_processes.names_in(name for process in in_use for name in statutory_processes.events_of(process))
-    _check_processes([*target.processes, *target.versions(ids)], target, events | statutory_processes.shipped_events())
+    _check_processes(
+        [*target.processes, *target.versions(process_ids)], target, events | statutory_processes.shipped_events()
+    )
     called = statutory_processes.names_in(call for process in in_use for call in statutory_processes.calls_of(process))
-    elements = (one for process in in_use for one in process.elements.values())
-    tables = statutory_processes.names_in(one.decision.decision_id for one in elements if one.decision)
+    elements = (element for process in in_use for element in process.elements.values())
+    tables = statutory_processes.names_in(element.decision.decision_id for element in elements if element.decision)
     decisions = {
-        one for one in target.decisions if one in tables or one.startswith(statutory_processes.DECISION_PREFIX)
+        decision_id
+        for decision_id in target.decisions
+        if decision_id in tables or decision_id.startswith(statutory_processes.DECISION_PREFIX)
     }
-    if taken := ids & called | decisions:
-        raise NotAuthorized(f"A statutory process uses {min(taken)!r}. Give yours another ID.")
-    if lawful := next((one.id for one in target.versions(ids) if _reserved_steps(one)), ""):
-        raise NotAuthorized(f"{lawful!r} has legally required steps. Change it on the pages, or use another ID.")
+    if reserved_ids := process_ids & called | decisions:
+        raise NotAuthorized(f"A statutory process uses {min(reserved_ids)!r}. Give yours another ID.")
+    if protected_id := next((version.id for version in target.versions(process_ids) if _reserved_steps(version)), ""):
+        raise NotAuthorized(f"{protected_id!r} has legally required steps. Change it on the pages, or use another ID.")
 
 
 def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Process]:
     """Yield the administrators' own processes that use a message or signal. People may have started them."""
     version = Base.metadata.tables["bpm_process_definition"].c
-    own = select(version.key).where(version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX))
-    for process in target.versions(session.scalars(own.distinct()).all()):
+    custom_keys_query = select(version.key).where(
+        version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX)
+    )
+    for process in target.versions(session.scalars(custom_keys_query.distinct()).all()):
         if target.name in statutory_processes.names_in(statutory_processes.events_of(process)):
             yield process
 
@@ -234,6 +246,7 @@ def _check_processes(processes: Iterable[Process], target: CommandTarget, events
 
 
 def _refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
+    """Return how the processes or the business key could affect statutory work, or an empty string."""
     for process in statutory_processes.with_called(processes, target.versions):
         if refusal := statutory_processes.process_refusal(process, events, isolated=target.isolated):
             return refusal
@@ -244,9 +257,12 @@ def _refusal(processes: Iterable[Process], target: CommandTarget, events: Collec
 
 
 def _reserved_steps(process: Process) -> set[str]:
+    """Return the IDs of the steps that a body decides or that the law requires."""
     return {*_RESERVED.steps(process), *_RESERVED.required(process)}
 
 
 def _check_listed(allowed: frozenset[str], names: Iterable[str], kind: str) -> None:
-    if allowed and (others := set(names) - allowed):
-        raise NotAuthorized(f"The {kind} {min(others)!r} is not in the account's list: {', '.join(sorted(allowed))}.")
+    if allowed and (unlisted_names := set(names) - allowed):
+        raise NotAuthorized(
+            f"The {kind} {min(unlisted_names)!r} is not in the account's list: {', '.join(sorted(allowed))}."
+        )

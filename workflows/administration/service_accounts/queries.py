@@ -1,4 +1,4 @@
-"""Lists service accounts, and tells their state."""
+"""Lists service accounts and determines their state."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ def list_accounts(session: Session, *, limit: int, before: int | None = None) ->
 
 def active_named(session: Session, name: str, at: dt.datetime) -> ServiceAccount | None:
     """Return the account of this name that is neither revoked nor expired."""
-    named = select(ServiceAccount).filter_by(name=name, revoked_at=None)
-    return session.scalar(named.where(ServiceAccount.expires_at > at))
+    query = select(ServiceAccount).filter_by(name=name, revoked_at=None)
+    return session.scalar(query.where(ServiceAccount.expires_at > at))
 
 
 def state_of(account: ServiceAccount, at: dt.datetime) -> str:

@@ -1,4 +1,4 @@
-"""Tells which processes are statutory, and finds the ways in which another process could affect them."""
+"""Identifies the statutory processes, and detects how another process could affect them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ Versions = Callable[[Collection[str]], Sequence[Process]]
 
 
 def is_statutory(process_id: str) -> bool:
-    """Tell whether a process ships with the product. An office's own versions of it count too."""
+    """Return whether a process ships with the product. An office's own versions of it count too."""
     return process_id in STATUTORY
 
 
@@ -48,39 +48,51 @@ def with_called(processes: Iterable[Process], versions: Versions) -> Iterator[Pr
 
 
 def key_refusal(key: object) -> str:
-    """Say why a service account may not use a business key: tasks under a plan's key count as steps of that plan."""
-    if isinstance(key, str) and _PLAN_KEY.fullmatch(key):  # The form decides, because the plan may be opened later.
+    """Return why a service account may not use a business key, or an empty string if it may.
+
+    The key of a plan is reserved, because tasks under that key count as steps of the plan.
+    """
+    # Only the format is checked, because the plan may not exist yet.
+    if isinstance(key, str) and _PLAN_KEY.fullmatch(key):
         return f"The business key {key!r} is reserved for a plan or cycle. Use another one, such as 'archive:{key}'."
     return ""
 
 
 def job_type_refusal(job_type: str) -> str:
-    """Say why a service account may not use a job type. The engine asks again when a computed type resolves."""
+    """Return why a service account may not use a job type, or an empty string if it may.
+
+    The engine calls this function again when it has evaluated a computed job type.
+    """
     if is_built_in(job_type):
         return f"The job type {job_type!r} is reserved. Choose another, such as `{EXTERNAL_PREFIX}{job_type}`."
     return ""
 
 
 def call_refusal(process: Process, key: str | None) -> str:
-    """Check a call when it happens, because its process and business key may be computed (engine.Tenancy)."""
+    """Return why a process may not be called with a business key, or an empty string if it may.
+
+    `engine.Tenancy` checks this at the time of the call, because the process and the key may be computed.
+    """
     return process_refusal(process, shipped_events()) or key_refusal(key)
 
 
 def process_refusal(process: Process, events: Collection[str], *, isolated: bool = True) -> str:
-    """Say how a process could itself affect statutory work and what to do, or return an empty string."""
+    """Return how a process could itself affect statutory work and how to fix that, or an empty string."""
     subject = f"The process {process.id!r}"
     if is_statutory(process.id):
         return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
-    for work in (one.work.type for one in process.elements.values() if one.work):
-        known, is_whole = _known_part(work)
-        if is_whole and (refusal := job_type_refusal(known)):
+    for job_type in (element.work.type for element in process.elements.values() if element.work):
+        prefix, is_whole = _known_part(job_type)
+        if is_whole and (refusal := job_type_refusal(prefix)):
             return f"{subject} uses work that only Saanphaen does. {refusal}"
-        if not (is_whole or isolated) and may_become_built_in(known):
-            better = f'="{EXTERNAL_PREFIX}" + ({work.text})'
-            return f"{subject} can compute a built-in job type. Begin the type with your own text, as in `{better}`."
+        if not (is_whole or isolated) and may_become_built_in(prefix):
+            suggestion = f'="{EXTERNAL_PREFIX}" + ({job_type.text})'
+            return (
+                f"{subject} can compute a built-in job type. Begin the type with your own text, as in `{suggestion}`."
+            )
     for name in events_of(process):
-        known, is_whole = _known_part(name)
-        if any(one == known if is_whole else one.startswith(known) for one in events):
+        prefix, is_whole = _known_part(name)
+        if any(event_name == prefix if is_whole else event_name.startswith(prefix) for event_name in events):
             remedy = "Rename it" if is_whole else 'Begin the name with your own text, as in `="order-" + id`'
             return f"{subject} has the message or signal {name.text!r}, which can match a statutory one. {remedy}."
     for call in calls_of(process):
@@ -93,13 +105,13 @@ def _known_part(name: Expression) -> tuple[str, bool]:
     """Return the text with which a name always begins, and whether that is the whole name."""
     if not name.is_feel:
         return name.text.strip(), True
-    found = _LEADING_TEXT.match(name.text)
-    return (found[1].strip(), not found[2]) if found else ("", False)
+    match = _LEADING_TEXT.match(name.text)
+    return (match[1].strip(), not match[2]) if match else ("", False)
 
 
 def calls_of(process: Process) -> list[Expression]:
     """Return the IDs of the processes that a process calls."""
-    return [one.call.process_id for one in process.elements.values() if one.call]
+    return [element.call.process_id for element in process.elements.values() if element.call]
 
 
 def events_of(process: Process) -> Iterator[Expression]:
@@ -108,8 +120,8 @@ def events_of(process: Process) -> Iterator[Expression]:
         events = list(element.events)
         if loop := element.multi_instance:
             events += filter(None, (loop.none_event, loop.one_event, *(event for _when, event in loop.complex_events)))
-        yield from (message.name for message in (element.message, *(one.message for one in events)) if message)
-        yield from (one.name for one in events if one.kind == EventKind.SIGNAL and one.name)
+        yield from (message.name for message in (element.message, *(event.message for event in events)) if message)
+        yield from (event.name for event in events if event.kind == EventKind.SIGNAL and event.name)
 
 
 def names_in(expressions: Iterable[Expression]) -> set[str]:

@@ -33,37 +33,43 @@ KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
 
 def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
     """Open the northern provinces' action plans, and let Lampang's planner enter its proposals."""
-    data = said_in(f"{UNIT}-annual")
+    annual_spec = said_in(f"{UNIT}-annual")
     with engine.unit_of_work(office_holder(engine, NESDC, now).actor) as uow:
         units = units_for_cycle(uow.session, [UNIT, *NEIGHBOURS], now)
-        open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
+        open_action_plans(uow, _YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
-        propose(uow, KEY, data["proposals"])
-        _override(uow, data["proposals"])
+        propose(uow, KEY, annual_spec["proposals"])
+        _override(uow, annual_spec["proposals"])
         (call,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
         uow.tasks.complete(call.id, {"asks_agencies": False})
 
 
 def propose(uow: UnitOfWork, plan_key: str, proposals: Said) -> None:
     """Enter invented proposals in rank order."""
-    new = {key: spec for key, spec in proposals.items() if "name" in spec}
-    pick(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new])
-    with writing(uow, plan_key) as copy:
-        plan = Invented(copy.frame, Round.NEXT, {})
-        plan.said.update(new)
-        for key, spec in new.items():
-            for item in plan.items(key):
-                copy.add(_funded_by(item, spec.get("ministry")))
-        projects = {one.uid: one.body for one in copy.content().every(Project)}
+    new_proposals = {key: spec for key, spec in proposals.items() if "name" in spec}
+    pick(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new_proposals])
+    with writing(uow, plan_key) as working_copy:
+        plan = Invented(working_copy.frame, Round.NEXT, {})
+        plan.said.update(new_proposals)
+        for key, spec in new_proposals.items():
+            for content_object in plan.items(key):
+                working_copy.add(_funded_by(content_object, spec.get("ministry")))
+        projects = {project.uid: project.body for project in working_copy.content().every(Project)}
         for rank, (key, spec) in enumerate(proposals.items(), 1):
             uid = invented_uid(UNIT, key)
-            copy.change(uid, replace(projects[uid], request=_request(spec, rank)))
+            working_copy.change(uid, replace(projects[uid], request=_request(spec, rank)))
 
 
-def _funded_by(item: Item[Body], ministry: str | None) -> Item[Body]:
-    if not ministry or not isinstance(item.body, Activity):
-        return item
-    return replace(item, body=replace(item.body, money=tuple(replace(one, source=ministry) for one in item.body.money)))
+def _funded_by(content_object: Item[Body], ministry: str | None) -> Item[Body]:
+    """Make the ministry the source of an activity's money. Other content objects are returned unchanged."""
+    if not ministry or not isinstance(content_object.body, Activity):
+        return content_object
+    return replace(
+        content_object,
+        body=replace(
+            content_object.body, money=tuple(replace(one, source=ministry) for one in content_object.body.money)
+        ),
+    )
 
 
 def _request(spec: Said, rank: int) -> Request:
@@ -72,11 +78,14 @@ def _request(spec: Said, rank: int) -> Request:
         from_plan="name" not in spec,
         order=rank,
         facts=Facts(works=Works(spec["works"]), handouts="override" in spec),
-        evidence=tuple(Evidence(topic=one, note="ได้รับเอกสารแล้ว (สมมติ)") for one in spec.get("evidence", "").split()),
+        evidence=tuple(
+            Evidence(topic=topic, note="ได้รับเอกสารแล้ว (สมมติ)") for topic in spec.get("evidence", "").split()
+        ),
     )
 
 
 def _override(uow: UnitOfWork, proposals: Said) -> None:
+    """Override the check result of each proposal whose specification gives a reason for doing so."""
     document = get_document(uow.session, KEY)
     checks = checks_of(uow.session, document, content_of(uow.session, document))
     for key, spec in proposals.items():

@@ -37,7 +37,7 @@ _Funded = Mapping[YearActivity, Said]
 
 
 def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
-    """Let the planner register the year. All records are dated between its first day and today."""
+    """Register the budget year as the planner. All records are dated between its first day and today."""
     specs = {invented_uid(UNIT, key): spec for key, spec in said_in(f"{UNIT}-annual")["running"].items()}
     rows = [_row(uid, spec, rank) for rank, (uid, spec) in enumerate(specs.items(), 1)]
     results = {uid: (Outcome.Y1 if "milestone" in spec else Outcome.Y2, _satang(spec)) for uid, spec in specs.items()}
@@ -45,7 +45,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
         year = open_year(uow, UNIT, fiscal_year(day_of(now)), rows)
         set_screening(uow, year.id, results, on=first_day(year))
         activities = activities_of(uow.session, year.id)
-        funded = {one: specs[uid] for uid, one in activities.items() if one.outcome == Outcome.Y1}
+        funded = {activity: specs[uid] for uid, activity in activities.items() if activity.outcome == Outcome.Y1}
         _record_money(uow, year, funded)
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _set_targets(uow, year)
@@ -53,6 +53,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
 
 
 def _satang(spec: Said, name: str = "budget") -> int:
+    """Convert an amount in the specification from millions of baht to satang."""
     return int(spec[name] * MILLION_BAHT)
 
 
@@ -73,6 +74,7 @@ def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
 
 
 def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
+    """Record the year's budget, spending and leftovers."""
     budget, spending = [], []
     for activity, spec in funded.items():
         amount, expense = _satang(spec), Expense.CAPITAL if spec.get("capital") else Expense.CURRENT
@@ -81,20 +83,20 @@ def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
         spending.append(replace(line, paid=amount * spec["paid"] // 100, committed=amount * spec["committed"] // 100))
     record_statement(uow, year.id, NewStatement(StatementKind.REGISTERED, first_day(year), budget, _SOURCE))
     record_statement(uow, year.id, NewStatement(StatementKind.SPENDING, day_of(uow.now), spending, _SOURCE))
-    leftover = {one.id: _satang(spec, "released") for one, spec in funded.items() if "released" in spec}
+    leftover = {activity.id: _satang(spec, "released") for activity, spec in funded.items() if "released" in spec}
     release(uow, year.id, leftover, "ราคาตามสัญญาต่ำกว่าวงเงินที่ได้รับ (สมมติ)")
 
 
 def _reports(year: BudgetYear, funded: _Funded, today: dt.date) -> Iterator[NewReport]:
     """Yield two reports for each project. The late project postpones its end in the second."""
     for activity, spec in funded.items():
-        first = NewReport(activity.project_id, first_day(year), expected_end=last_day(year), source=Source.FORM)
-        yield replace(first, milestone=Milestone.PREPARED)
+        first_report = NewReport(activity.project_id, first_day(year), expected_end=last_day(year), source=Source.FORM)
+        yield replace(first_report, milestone=Milestone.PREPARED)
         end = last_day(year) + dt.timedelta(days=spec.get("days_late", 0))
         paid = _satang(spec) * spec["paid"] // 100
         committed = _satang(spec) * spec["committed"] // 100
         yield replace(
-            first,
+            first_report,
             as_of=today,
             milestone=spec["milestone"],
             expected_end=today if spec["milestone"] == Milestone.FINISHED else end,

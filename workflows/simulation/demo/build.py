@@ -1,4 +1,7 @@
-"""Demo data: a cycle of NU1 in mid-air, made by the same services as real work, on a clock that runs up to now."""
+"""Builds the demo data: a planning cycle in progress for the cluster NU1.
+
+The data is created by the same services as real work, on a simulated clock that runs up to the present.
+"""
 
 from __future__ import annotations
 
@@ -53,8 +56,8 @@ _LOADING = "loading"
 FISCAL_YEAR = 2571
 CYCLE = f"FY{FISCAL_YEAR}-NEW"
 _OPENED = 48  # working days ago
-_LETTERS = {"TH-50": "ชม", "TH-51": "ลพ"}  # what the numbers of a province's letters begin with
-_DUE = {  # in working days, as all distances below: nothing happens and nothing is due on a day off
+_LETTERS = {"TH-50": "ชม", "TH-51": "ลพ"}  # each province's prefix for letter numbers
+_DUE = {  # Working days from today, like all offsets below, so that no date is a holiday.
     "review_decision": -32,
     "work_plan": -32,
     "data_returns": -22,
@@ -75,7 +78,7 @@ _DUE = {  # in working days, as all distances below: nothing happens and nothing
 }
 
 Progress = Callable[[int, int], None]
-"""Told how many scenes of how many were played."""
+"""A callback that receives the number of scenes played and the total number of scenes."""
 
 
 class DemoRefused(DomainError):
@@ -85,7 +88,7 @@ class DemoRefused(DomainError):
 
 
 def is_demo(engine: ProcessEngine) -> bool:
-    """Tell whether the demo made this database."""
+    """Return whether this database was created by the demo."""
     with engine.reading() as read:
         return read.session.get(Setting, MARK) is not None
 
@@ -99,12 +102,14 @@ def load(
     site: str = "",
     pool: Executor | None = None,
 ) -> bool:
-    """Fill an empty database with the demo, whose papers lead to `site`; tells whether it had to.
+    """Fill an empty database with the demo, and return False if the demo was already loaded.
+
+    Links in generated documents point to `site`.
 
     With a `pool`, the official forms are rendered in parallel with the rest.
 
     Raises:
-        DemoRefused: The database holds work that the demo did not make, or only a part of what it makes.
+        DemoRefused: The database contains real work, or a demo that was only partly loaded.
     """
     today = now.astimezone(BANGKOK).date()
     opened = at(_workday(today, -_OPENED).isoformat(), "09:00")
@@ -175,15 +180,15 @@ def _check_whole(engine: ProcessEngine) -> None:
 
 
 def _mark(session: Session) -> Setting:
-    found = session.get(Setting, MARK)
-    assert found is not None
-    return found
+    setting = session.get(Setting, MARK)
+    assert setting is not None
+    return setting
 
 
 def _open_cycle(engine: ProcessEngine, units: Sequence[UnitOfCycle], opened: dt.datetime) -> None:
-    new = NewCycle(fiscal_year=FISCAL_YEAR, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
+    new_cycle = NewCycle(fiscal_year=FISCAL_YEAR, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
     with engine.unit_of_work(office_holder(engine, fy2570.NESDC, opened).actor) as uow:
-        commands.open_cycle(uow, new)
+        commands.open_cycle(uow, new_cycle)
 
 
 def _tell(progress: Progress | None, done: int, total: int) -> None:
@@ -192,6 +197,7 @@ def _tell(progress: Progress | None, done: int, total: int) -> None:
 
 
 def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
+    """Yield all scenes of the current cycle. They are not sorted by time."""
     yield from _criteria(today)
     for unit in PROVINCES:
         yield from _until_survey(today, unit, store)
@@ -208,19 +214,28 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
 
 
 def _content(today: dt.date) -> Iterator[Writing]:
-    """The late province has only begun, and given a part away. The cluster starts from its last plan."""
+    """Yield the scenes in which the units write their plans.
+
+    The late province has only begun, and has assigned one part to an agency. The cluster starts from its last plan.
+    """
     for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -27), (NU1, -11), ("TH-58", -4)):
         begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
         yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
-    give = partial(
-        assign, uid=invented_uid("TH-58", "i2"), position=agency_of("TH-58"), due=_workday(today, 5),
+    assign_part = partial(
+        assign,
+        uid=invented_uid("TH-58", "i2"),
+        position=agency_of("TH-58"),
+        due=_workday(today, 5),
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
-    )  # fmt: skip
-    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=give)
+    )
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=assign_part)
 
 
 def _offers(today: dt.date) -> Iterator[Scene | Writing]:
-    """Three provinces offer projects in time. The visitor answers the offers and consolidates them."""
+    """Yield the scenes in which three provinces offer projects to the cluster in time.
+
+    Answering and consolidating the offers is left to the demo's visitor.
+    """
     for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
         plan = said_in(unit)
         names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
@@ -229,7 +244,7 @@ def _offers(today: dt.date) -> Iterator[Scene | Writing]:
 
 
 def _catalogue(today: dt.date) -> Iterator[Writing]:
-    """Lampang cites a provisional value, which is revised after the edition is sealed."""
+    """Yield the scenes in which Lampang cites a provisional value that is revised after sealing."""
     key = f"{CYCLE}/{demo_data.UNIT}"
     yield Writing(at=_moment(today, -3), key=key, act=partial(demo_data.fill_catalogue, today=today))
     yield Writing(at=_moment(today, -3), key=key, act=demo_data.link_indicators)
@@ -238,71 +253,97 @@ def _catalogue(today: dt.date) -> Iterator[Writing]:
 
 
 def _criteria(today: dt.date) -> Iterator[Scene]:
+    """Yield the scenes in which the planning criteria are drafted, approved and announced."""
     names = {step.code: step.name for step in CALENDAR}
     calendar = [{"step": code, "label": names[code], "due": _workday(today, days)} for code, days in _DUE.items()]
     yield Scene(
-        at=_moment(today, -46), key=CYCLE, element="draft_criteria",
+        at=_moment(today, -46),
+        key=CYCLE,
+        element="draft_criteria",
         variables={"basis": "หลักเกณฑ์การจัดทำแผนพัฒนา พ.ศ. 2571–2575", "calendar": calendar},
-    )  # fmt: skip
+    )
     for element, days, number in (("criteria_resolution", -43, "3/2569"), ("cabinet_criteria", -40, "38/2569")):
         yield Scene(
-            at=_moment(today, days), key=CYCLE, element=element, outcome="approve",
+            at=_moment(today, days),
+            key=CYCLE,
+            element=element,
+            outcome="approve",
             variables=meeting(number, _workday(today, days).isoformat()),
-        )  # fmt: skip
+        )
     yield Scene(
-        at=_moment(today, -37), key=CYCLE, element="circular",
+        at=_moment(today, -37),
+        key=CYCLE,
+        element="circular",
         variables={"document_number": "นร 1100/ว 2571", "document_date": _workday(today, -37)},
-    )  # fmt: skip
+    )
 
 
 def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
-    asked: dict[str, str] = {}  # filled during the play, when the measures get their ids
+    """Yield a province's scenes from the work plan to the survey."""
+    requested_measures: dict[str, str] = {}  # filled while the scenes run, when the measures get their IDs
     if unit == demo_data.REQUEST_UNIT:
-        prepare = partial(demo_data.prepare_request, today=today, asked=asked)
+        prepare = partial(demo_data.prepare_request, today=today, asked=requested_measures)
         yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", act=prepare)
     yield _scene(
-        today, -34, unit, "work_plan", requested_measures=asked,
-        note="ประชุมคณะทำงานทุกสัปดาห์", questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
-    )  # fmt: skip
-    late = unit == "TH-58"  # one agency still owes its data, the province its input to the cluster
-    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit), *([] if late else [agency_of(unit)])]
-    data = {
+        today,
+        -34,
+        unit,
+        "work_plan",
+        requested_measures=requested_measures,
+        note="ประชุมคณะทำงานทุกสัปดาห์",
+        questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
+    )
+    is_late = unit == "TH-58"  # An agency's data and the province's input to the cluster are overdue.
+    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit), *([] if is_late else [agency_of(unit)])]
+    answers = {
         "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
         "needs": "แหล่งน้ำเพื่อการเกษตร",
         "source": "ทะเบียนของหน่วยงาน",
     }
     for days, office in enumerate(offices, start=-28):
         moment, key = _moment(today, days), f"{CYCLE}/{unit}"
-        if late and office == offices[0]:
-            yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=data, store=store))
+        if is_late and office == offices[0]:
+            yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=answers, store=store))
         else:
-            yield Scene(at=moment, key=key, element="return_data", office=office, variables=data)
-    if not late:
+            yield Scene(at=moment, key=key, element="return_data", office=office, variables=answers)
+    if not is_late:
         yield _scene(today, -19, unit, "analysis", **plan_book.task_answers(unit, "analysis"))
         yield _scene(today, -16, unit, "survey", **plan_book.task_answers(unit, "survey"))
 
 
 def _hearings(today: dt.date) -> Iterator[Scene]:
-    for unit, planned, held in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 15)):
+    """Yield the scenes that bring three provinces to different stages of their consultation."""
+    for unit, planning_offset, meeting_offset in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 15)):
         yield _scene(
-            today, planned, unit, "plan_meeting",
-            meeting_date=_workday(today, held), place="หอประชุมศาลากลาง (Provincial Hall)", channel="hybrid",
+            today,
+            planning_offset,
+            unit,
+            "plan_meeting",
+            meeting_date=_workday(today, meeting_offset),
+            place="หอประชุมศาลากลาง (Provincial Hall)",
+            channel="hybrid",
             invitations=[
                 {"sector": "civil", "name": "กลุ่มผู้ใช้น้ำ (สมมติ)"},
                 {"sector": "business", "name": "สภาอุตสาหกรรมจังหวัด (สมมติ)"},
             ],
-        )  # fmt: skip
+        )
         if unit == "TH-52":  # the tour starts here: a returned form is already filled in, and goes to the governor
             yield Scene(
-                at=_moment(today, planned), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="return",
+                at=_moment(today, planning_offset),
+                key=f"{CYCLE}/{unit}",
+                element="sign_invitation",
+                outcome="return",
                 comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง / Please check the venue and submit again.",
-            )  # fmt: skip
+            )
             continue
         number = f"{_LETTERS[unit]} 0017.2/ว 812"
         yield Scene(
-            at=_moment(today, planned + 1), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="sign",
-            variables={"document_number": number, "document_date": _workday(today, planned + 1)},
-        )  # fmt: skip
+            at=_moment(today, planning_offset + 1),
+            key=f"{CYCLE}/{unit}",
+            element="sign_invitation",
+            outcome="sign",
+            variables={"document_number": number, "document_date": _workday(today, planning_offset + 1)},
+        )
     opinion = {
         "sector": "civil",
         "speaker": "กลุ่มผู้ใช้น้ำ (สมมติ)",
@@ -310,14 +351,22 @@ def _hearings(today: dt.date) -> Iterator[Scene]:
         "text": "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน",
     }
     yield _scene(
-        today, -3, "TH-51", "hold_meeting",
-        held_on=_workday(today, -3), attendance={"*": {"status": "attended"}}, opinions=[opinion],
+        today,
+        -3,
+        "TH-51",
+        "hold_meeting",
+        held_on=_workday(today, -3),
+        attendance={"*": {"status": "attended"}},
+        opinions=[opinion],
         summary="ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา",
-    )  # fmt: skip
+    )
     yield _scene(
-        today, -2, "TH-51", "answer",
+        today,
+        -2,
+        "TH-51",
+        "answer",
         answers={"*": {"disposition": "declined", "reason": "มีอยู่แล้วในแผนงานของกระทรวง"}},
-    )  # fmt: skip
+    )
 
 
 def _scene(today: dt.date, days: int, unit: str, element: str, **variables: object) -> Scene:
@@ -329,5 +378,5 @@ def _moment(today: dt.date, days: int) -> dt.datetime:
 
 
 def _workday(today: dt.date, days: int) -> dt.date:
-    """Return the day so many working days from today."""
+    """Return the date that is `days` working days from today. A negative number counts backwards."""
     return shipped_calendar((NATION,)).days_off.shift(today, days)

@@ -33,14 +33,14 @@ if TYPE_CHECKING:
 
 UNIT: Final = "TH-52"
 REQUEST_UNIT: Final = "TH-58"
-"""Its agricultural office has not yet answered the data request."""
+"""The province whose agricultural office has not yet answered the data request."""
 TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
 SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
 _ORIGIN: Final = Origin(Channel.MANUAL, SOURCE, invented=True)
 _MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง / Invented for the demo; not real statistics."
 _REQUESTED: Final = ("harvest", "farms")
 _DELAY_DAYS: Final = 300
-"""Long enough that no further value expires during the tour."""
+"""The measures' publication delay, which is long enough that no further value expires during the tour."""
 
 _Spec = Mapping[str, Any]
 
@@ -56,9 +56,12 @@ def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
 
 
 def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: dict[str, str]) -> None:
-    """Record the measures that the open data request asks for, and add their offices to `asked` by measure id."""
+    """Record the measures that the pending data request asks for.
+
+    The office that owns each measure is added to `asked` under the measure's ID.
+    """
     for key in _REQUESTED:
-        spec = {**_specs()[key], "values": [one // 3 for one in _specs()[key]["values"][:-1]], "behind": 1}
+        spec = {**_specs()[key], "values": [number // 3 for number in _specs()[key]["values"][:-1]], "behind": 1}
         measure = _add(uow, REQUEST_UNIT, spec, today, grace_days=365)
         record(uow.session, REQUEST_UNIT, _observations(spec, measure, today), _ORIGIN, actor=uow.actor, now=uow.now)
         asked[str(measure.id)] = measure.owner
@@ -86,7 +89,7 @@ def revise(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
 
 
 def measure_id(session: Session, key: str) -> int:
-    """Return the id of the measure that has this key in `demo_data.toml`."""
+    """Return the ID of the measure that has this key in `data_catalogue.toml`."""
     return _measure(session, _specs()[key]).id
 
 
@@ -96,9 +99,9 @@ def _specs() -> Mapping[str, _Spec]:
 
 
 def _measure(session: Session, spec: _Spec) -> Measure:
-    found = find_measure(session, UNIT, spec["name"], spec["unit"])
-    assert found is not None
-    return found
+    measure = find_measure(session, UNIT, spec["name"], spec["unit"])
+    assert measure is not None
+    return measure
 
 
 def _add(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days: int = 30) -> Measure:
@@ -119,6 +122,7 @@ def _add(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days:
 
 
 def _periods(spec: _Spec, today: dt.date) -> list[str]:
+    """Return the period of each value in the specification, oldest first."""
     kind = spec.get("kind", PeriodKind.YEAR)
     last = shifted(containing(today - dt.timedelta(days=90), kind), kind, -1 - spec.get("behind", 0))
     return [shifted(last, kind, -back * spec.get("every", 1)) for back in reversed(range(len(spec["values"])))]
@@ -127,7 +131,7 @@ def _periods(spec: _Spec, today: dt.date) -> list[str]:
 def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observation]:
     rows, periods = [], _periods(spec, today)
     for period, value in zip(periods, spec["values"], strict=True):
-        own = Observation(
+        template = Observation(
             period,
             measure_id=measure.id,
             area=measure.catalogue,
@@ -136,31 +140,36 @@ def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observa
             is_total=True,
         )
         if isinstance(value, str):
-            rows.append(own._replace(missing=value))
+            rows.append(template._replace(missing=value))
             continue
         total = Decimal(value)
-        rows.append(own._replace(number=total))
-        rows += [own._replace(area=area, number=number) for area, number in _other_areas(spec, period, total)]
+        rows.append(template._replace(number=total))
+        rows += [template._replace(area=area, number=number) for area, number in _other_areas(spec, period, total)]
         for group, number in _split(total, spec.get("groups", {})).items():
-            rows.append(own._replace(number=number, dimensions={spec["dimension"]: group}, is_total=False))
+            rows.append(template._replace(number=number, dimensions={spec["dimension"]: group}, is_total=False))
     return rows
 
 
 def _other_areas(spec: _Spec, period: str, total: Decimal) -> Iterator[tuple[str, Decimal]]:
+    """Yield invented numbers for districts and other areas, derived from Lampang's total."""
     from geothai import districts
 
     def percent(area: str) -> int:
         return 70 + zlib.crc32(f"{spec['name']}{area}".encode()) % 67 + zlib.crc32(f"{area}{period}".encode()) % 5
 
     if "districts" in spec.get("areas", ()):
-        shares = {one.code: percent(one.code) for one in districts(UNIT.removeprefix("TH-"))}
+        shares = {district.code: percent(district.code) for district in districts(UNIT.removeprefix("TH-"))}
         rates = {area: (total * share / 100).quantize(total) for area, share in shares.items()}
         yield from (rates if spec.get("rate") else _split(total, shares)).items()
     if "provinces" in spec.get("areas", ()):
         others = {code: (total * percent(code) / 100).quantize(total) for code in provinces() if code != UNIT}
         yield from others.items()
         for area in (provinces()[UNIT].cluster, provinces()[UNIT].region, NATION):
-            members = [one.code for one in provinces().values() if area in {one.cluster, one.region, NATION}]
+            members = [
+                province.code
+                for province in provinces().values()
+                if area in {province.cluster, province.region, NATION}
+            ]
             yield area, (sum(others.get(code, total) for code in members) / Decimal(len(members))).quantize(total)
 
 

@@ -66,6 +66,7 @@ def _longest_phrase(text: str) -> tuple[int, str] | None:
 
 
 def _find(phrase: str) -> str | None:
+    """Translate a known phrase, or an excerpt that ends in an ellipsis and matches only one text."""
     texts = _texts()
     if english := texts.get(phrase) or SHIPPED.find(phrase):
         return english

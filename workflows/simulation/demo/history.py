@@ -39,7 +39,7 @@ def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene |
     days_off = shipped_calendar((NATION,)).days_off
     previous: dict[str, dt.datetime] = {}
     for scene in sorted(scenes, key=lambda scene: scene.at):
-        if isinstance(scene, Scene) and scene.element != "cluster_input":  # It runs beside the other steps.
+        if isinstance(scene, Scene) and scene.element != "cluster_input":  # That step runs in parallel.
             since, previous[scene.key] = previous.get(scene.key), scene.at
             if since is not None and scene.element in _WAITING_SHARE:
                 day = day_of(since + (scene.at - since) * _WAITING_SHARE[scene.element])
@@ -64,17 +64,27 @@ def _with_slow_committee(year: Year) -> Year:
 
 
 def _returns(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene]:
+    """Yield the scenes in which Mae Hong Son's invitation and plan are returned and corrected."""
     key = f"{fy2570.CYCLE}/TH-58"
-    planned = next(one for one in scenes if isinstance(one, Scene) and (one.key, one.element) == (key, "plan_meeting"))
+    planned = next(
+        scene for scene in scenes if isinstance(scene, Scene) and (scene.key, scene.element) == (key, "plan_meeting")
+    )
     yield Scene(
-        at=planned.at + dt.timedelta(hours=1), key=key, element="sign_invitation", outcome="return",
+        at=planned.at + dt.timedelta(hours=1),
+        key=key,
+        element="sign_invitation",
+        outcome="return",
         comment="โปรดตรวจสอบรายชื่อผู้ได้รับเชิญอีกครั้ง",
-    )  # fmt: skip
+    )
     yield replace(planned, at=planned.at + dt.timedelta(hours=2))
     yield Scene(
-        at=at("2025-08-28"), key=key, element="committee_resolution", outcome="return",
-        variables=meeting("พิเศษ 1/2568", "2025-08-28"), comment="ให้ปรับรายงานผลการสำรวจให้ครบทุกอำเภอ",
-    )  # fmt: skip
+        at=at("2025-08-28"),
+        key=key,
+        element="committee_resolution",
+        outcome="return",
+        variables=meeting("พิเศษ 1/2568", "2025-08-28"),
+        comment="ให้ปรับรายงานผลการสำรวจให้ครบทุกอำเภอ",
+    )
     yield Scene(
         at=at("2025-09-03"), key=key, element="amend", upload=BESIDE_CONTENT, variables={"substance_changed": False}
     )

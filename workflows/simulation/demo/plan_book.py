@@ -1,4 +1,4 @@
-"""Writes the invented chapters of the demo's plan book from `demo_book.toml`."""
+"""Writes the invented chapters of the demo's plan book from `plan_book.toml`."""
 
 from __future__ import annotations
 
@@ -33,25 +33,25 @@ def task_answers(unit: str, task: str) -> dict[str, Any]:
 
 def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
     """Extend the chapters that the plan took over from last year."""
-    with writing(uow, plan_key) as copy:
-        content = copy.content()
-        answers = waiting_answers(uow, copy.document, content)
+    with writing(uow, plan_key) as working_copy:
+        content = working_copy.content()
+        answers = waiting_answers(uow, working_copy.document, content)
         for number, chapter in numbered(content):
-            ready = {**answers, "last_year": list(chapter.body.blocks)}
+            existing_blocks = {**answers, "last_year": list(chapter.body.blocks)}
             blocks = [
                 block
                 for spec in _book()["chapters"].get(number, [{"use": "last_year"}])
-                for block in (ready[spec["use"]] if "use" in spec else _blocks(uow.session, spec))
+                for block in (existing_blocks[spec["use"]] if "use" in spec else _blocks(uow.session, spec))
             ]
             with_ids = tuple(
-                replace(map_blocks(one, _in_thai_digits), id=one.id or f"book{index}")
-                for index, one in enumerate(blocks)
+                replace(map_blocks(block, _in_thai_digits), id=block.id or f"book{index}")
+                for index, block in enumerate(blocks)
             )
-            copy.change(chapter.uid, replace(chapter.body, blocks=with_ids))
+            working_copy.change(chapter.uid, replace(chapter.body, blocks=with_ids))
 
 
 def _in_thai_digits(block: Block) -> Block:
-    """The demo's authors type the digits that the shipped template prints."""
+    """Convert a block to Thai digits, which the shipped template also prints."""
     if block.kind is BlockKind.NUMBERED and block.number_format is NumberFormat.DECIMAL:
         block = replace(block, number_format=NumberFormat.THAI_DIGITS)
     return replace(block, runs=tuple(replace(run, text=run.text.translate(_THAI_DIGITS)) for run in block.runs))
@@ -68,12 +68,15 @@ def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
     if "text" in spec:
         footnote = [Run(footnote=spec["footnote"])] if "footnote" in spec else []
         yield Block(runs=(Run(text=spec["text"]), *footnote))
-    for first, *below in spec.get("list", ()):
-        yield Block(kind=BlockKind.NUMBERED, runs=(Run(text=first, bold=True),), pattern="%1)")
-        item = Block(kind=BlockKind.NUMBERED, level=1, number_format=NumberFormat.THAI_LETTERS, pattern="(%2)")
-        yield from (replace(item, runs=(Run(text=one),)) for one in below)
+    for heading, *subitem_texts in spec.get("list", ()):
+        yield Block(kind=BlockKind.NUMBERED, runs=(Run(text=heading, bold=True),), pattern="%1)")
+        subitem = Block(kind=BlockKind.NUMBERED, level=1, number_format=NumberFormat.THAI_LETTERS, pattern="(%2)")
+        yield from (replace(subitem, runs=(Run(text=text),)) for text in subitem_texts)
     if "rows" in spec:
-        rows = [[_cell(one, is_header=at < spec["header"]) for one in row] for at, row in enumerate(spec["rows"])]
+        rows = [
+            [_cell(cell_spec, is_header=index < spec["header"]) for cell_spec in row]
+            for index, row in enumerate(spec["rows"])
+        ]
         table = table_of(rows, header_rows=spec["header"])
         yield Block(kind=BlockKind.TABLE, table=table, caption=spec["caption"], source=SOURCE)
     for query, view, *key in map(str.split, spec.get("live", ())):

@@ -29,7 +29,7 @@ _PROJECTS: Final = """ชื่อโครงการ,พื้นที่ด
 
 
 def register_plan(engine: ProcessEngine, store: FileStore, now: dt.datetime) -> None:
-    """Let the planner register the plan, and the head of the office confirm it."""
+    """Register the plan as the planner, and confirm it as the head of the provincial office."""
     planner, head = (
         office_holder(engine, f"{role}@{_UNIT}", now) for role in ("province_strategy", "province_office_head")
     )
@@ -44,6 +44,6 @@ def register_plan(engine: ProcessEngine, store: FileStore, now: dt.datetime) -> 
             book=Attachment("เล่มแผน.pdf", store.put(BytesIO(sample_pdf("Plan 2566-2570")))),
             lists=read_lists(uow.session, _UNIT, _PERIOD, files),
         )
-        number = submit(uow, command).id
+        request_id = submit(uow, command).id
     with engine.unit_of_work(head.actor) as uow:
-        confirm(uow, number)
+        confirm(uow, request_id)

@@ -1,4 +1,4 @@
-"""Demo data: two site visits in Lampang's running year. A drawing stands in for their photographs."""
+"""Demo data: two site visits in Lampang's current fiscal year. A drawing replaces their photographs."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ def add_visits(engine: ProcessEngine, files: FileStore, now: dt.datetime) -> Non
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         year_id = uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=fiscal_year(today))).one()
         statuses = statuses_of(uow.session, [year_id], today)
-        finished = next(key for key, one in statuses.items() if one.finished_on)
-        visit = record_visit(uow, year_id, finished, NewVisit(today, _VISITORS, "งานแล้วเสร็จครบตามสัญญา (สมมติ)"))
+        finished_id = next(project_id for project_id, status in statuses.items() if status.finished_on)
+        visit = record_visit(uow, year_id, finished_id, NewVisit(today, _VISITORS, "งานแล้วเสร็จครบตามสัญญา (สมมติ)"))
         approve_photo(uow, year_id, visit, add_photo(uow, files, year_id, visit, picture), "ภาพวาดแทนภาพถ่าย (สมมติ)")
-        late = max(statuses, key=lambda key: statuses[key].days_late)
-        visit = record_visit(uow, year_id, late, NewVisit(today, _VISITORS, "งานในพื้นที่ช้ากว่าแผน (สมมติ)"))
+        late_id = max(statuses, key=lambda project_id: statuses[project_id].days_late)
+        visit = record_visit(uow, year_id, late_id, NewVisit(today, _VISITORS, "งานในพื้นที่ช้ากว่าแผน (สมมติ)"))
         add_photo(uow, files, year_id, visit, picture)
         due = read_calendar(uow.session, areas_or_nation(UNIT)).days_off.shift(today, 10)
         assign_follow_up(uow, year_id, visit, "ส่งแผนเร่งรัดงาน (สมมติ)", due)

@@ -29,12 +29,12 @@ def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[i
     """Yield each step with the numbers of finished and total stages. Raise `NotFresh` if the database is in use."""
     clock = ScriptClock(OPENED)
     with fresh_installation(database_url, clock, files) as (engine, store):
-        run = Simulation(engine, clock, store)
-        lines: list[StepLine] = []
+        simulation = Simulation(engine, clock, store)
+        steps: list[StepLine] = []
         for done, stage in enumerate(_STAGES, start=1):
-            stage(run)
-            for line in run.new_steps():
-                lines.append(line)
-                yield done, len(_STAGES), line
+            stage(simulation)
+            for step in simulation.new_steps():
+                steps.append(step)
+                yield done, len(_STAGES), step
         report = engine.verify_audit()
-        return ReplayResult(tuple(lines), run.states(), report.entries, report.verified)
+        return ReplayResult(tuple(steps), simulation.states(), report.entries, report.verified)

@@ -1,4 +1,7 @@
-"""The planning stages. The province works alone, so national decisions arrive by letter."""
+"""The planning stages of the simulation.
+
+The installation serves one province, so national decisions arrive by letter.
+"""
 
 from __future__ import annotations
 
@@ -40,67 +43,76 @@ ACTION_PLAN: Final = f"{action_cycle(YEAR).code}/{UNIT}"
 _PROJECTS: Final = ("p1", "p7", "p8", "p21")
 
 
-def development_plan(run: Simulation) -> None:
+def development_plan(simulation: Simulation) -> None:
     """Revise the five-year plan, consult on it and announce it."""
-    with run.engine.unit_of_work() as uow:
+    with simulation.engine.unit_of_work() as uow:
         serve(uow.session, UNIT, actor=uow.actor, now=uow.now)
-    _open_cycle(run, "2025-06-13", YEAR, CycleKind.REVISION, YEAR - 4)
-    year = replace(next(one for one in fy2570.YEARS if one.key == PLAN), cluster_input=None)
-    scenes = [one for one in scenes_of(year) if one.element != "announce"]
+    _open_cycle(simulation, "2025-06-13", YEAR, CycleKind.REVISION, YEAR - 4)
+    year = replace(next(plan_year for plan_year in fy2570.YEARS if plan_year.key == PLAN), cluster_input=None)
+    scenes = [scene for scene in scenes_of(year) if scene.element != "announce"]
     no_letter = {"comment": "ปีนี้ไม่มีโครงการเสนอกลุ่มจังหวัด (สมมติ)"}
     scenes.append(Scene(at=at("2025-07-10"), key=PLAN, element="record_cluster_letter", variables=no_letter))
-    run.play(fy2570.with_content(scenes))
-    _approve_and_announce(run, "2025-11-20")
+    simulation.play(fy2570.with_content(scenes))
+    _approve_and_announce(simulation, "2025-11-20")
 
 
-def action_plan(run: Simulation) -> None:
+def action_plan(simulation: Simulation) -> None:
     """Propose, rank and submit the year's projects, and record their screening."""
-    data = said_in(f"{UNIT}-annual")
-    with run.acting(ADMIN) as uow:
+    annual_spec = said_in(f"{UNIT}-annual")
+    with simulation.acting(ADMIN) as uow:
         units = units_for_cycle(uow.session, [UNIT], uow.now)
-        open_action_plans(uow, YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
-    with run.acting() as uow:
-        propose(uow, ACTION_PLAN, {key: data["proposals"][key] for key in _PROJECTS})
-    run.complete("2025-11-24", "call", asks_agencies=False)
-    run.complete("2025-12-08", "rank")
-    run.meet("2025-12-17", "committee_resolution")
-    run.complete("2025-12-19", "sign_submission", "sign", document_number="ลป 0017.2/2104")
-    run.go_to("2026-01-20")
-    with run.acting() as uow:
+        open_action_plans(uow, YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
+    with simulation.acting() as uow:
+        propose(uow, ACTION_PLAN, {key: annual_spec["proposals"][key] for key in _PROJECTS})
+    simulation.complete("2025-11-24", "call", asks_agencies=False)
+    simulation.complete("2025-12-08", "rank")
+    simulation.meet("2025-12-17", "committee_resolution")
+    simulation.complete("2025-12-19", "sign_submission", "sign", document_number="ลป 0017.2/2104")
+    simulation.go_to("2026-01-20")
+    with simulation.acting() as uow:
         document = get_document(uow.session, ACTION_PLAN)
         activities = get_submission(uow.session, document).activities
-        record_results(uow, document.id, {uid: as_requested(one, Y1) for uid, one in activities.items()}, source=SOURCE)
-    _approve_and_announce(run, "2026-02-17")
+        record_results(
+            uow, document.id, {uid: as_requested(activity, Y1) for uid, activity in activities.items()}, source=SOURCE
+        )
+    _approve_and_announce(simulation, "2026-02-17")
 
 
-def next_plan(run: Simulation) -> None:
+def next_plan(simulation: Simulation) -> None:
     """Start the next five-year plan from the last one, and answer the evaluation's lessons."""
-    key = f"{_open_cycle(run, '2027-11-01', YEAR + 1, CycleKind.NEW_PLAN, YEAR + 1)}/{UNIT}"
-    with run.acting() as uow:
+    key = f"{_open_cycle(simulation, '2027-11-01', YEAR + 1, CycleKind.NEW_PLAN, YEAR + 1)}/{UNIT}"
+    with simulation.acting() as uow:
         carry_over(uow, key)
         for offered in lessons_for(uow.session, key):
             answer_lesson(uow, key, offered.lesson.id, used=True)
-    run.complete("2027-11-05", "work_plan", note="เริ่มจากผลการประเมินแผนฉบับก่อน", questions="ปัญหาและความต้องการของพื้นที่")
+    simulation.complete(
+        "2027-11-05", "work_plan", note="เริ่มจากผลการประเมินแผนฉบับก่อน", questions="ปัญหาและความต้องการของพื้นที่"
+    )
 
 
-def _open_cycle(run: Simulation, day: str, year: int, kind: CycleKind, first: int) -> str:
-    run.go_to(day)
-    with run.acting(ADMIN) as uow:
+def _open_cycle(simulation: Simulation, day: str, year: int, kind: CycleKind, first_year: int) -> str:
+    """Open a planning cycle, adopt its criteria and return its code."""
+    simulation.go_to(day)
+    with simulation.acting(ADMIN) as uow:
         units = units_for_cycle(uow.session, [UNIT], uow.now)
-        new = NewCycle(fiscal_year=year, kind=kind, plan_from=first, plan_to=first + 4, units=units, announced=True)
-        code = open_cycle(uow, new)
-    run.complete(day, "adopt_criteria", basis=SOURCE, calendar=usual_calendar(run.today), document_number=f"ว {year}")
+        new_cycle = NewCycle(
+            fiscal_year=year, kind=kind, plan_from=first_year, plan_to=first_year + 4, units=units, announced=True
+        )
+        code = open_cycle(uow, new_cycle)
+    simulation.complete(
+        day, "adopt_criteria", basis=SOURCE, calendar=usual_calendar(simulation.today), document_number=f"ว {year}"
+    )
     return code
 
 
-def _approve_and_announce(run: Simulation, day: str) -> None:
-    run.go_to(day)
-    task = run.task("record_letter")
-    scan = Attachment("หนังสือแจ้งมติ.pdf", run.store.put(BytesIO(sample_pdf(day))))
-    decision = ReportedDecision(Body.CABINET, Outcome.APPROVE, run.today)
-    with run.acting() as uow:
-        letter = Letter(f"นร 1112/{task.id}", run.today, scan)
+def _approve_and_announce(simulation: Simulation, day: str) -> None:
+    simulation.go_to(day)
+    task = simulation.task("record_letter")
+    scan = Attachment("หนังสือแจ้งมติ.pdf", simulation.store.put(BytesIO(sample_pdf(day))))
+    decision = ReportedDecision(Body.CABINET, Outcome.APPROVE, simulation.today)
+    with simulation.acting() as uow:
+        letter = Letter(f"นร 1112/{task.id}", simulation.today, scan)
         request_id = requests.submit(uow, RecordDecisions(task.id, letter, (decision,))).id
-    with run.acting(SECRETARY) as uow:
+    with simulation.acting(SECRETARY) as uow:
         requests.confirm(uow, request_id)
-    run.complete(day, "announce", announced_on=run.today, url="https://example.go.th/plan", notified=True)
+    simulation.complete(day, "announce", announced_on=simulation.today, url="https://example.go.th/plan", notified=True)

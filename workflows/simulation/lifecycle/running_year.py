@@ -36,31 +36,33 @@ def budget(run: Simulation) -> None:
     ):
         with run.working_on(day, f"record_{kind}") as uow:
             activities = activities_of(uow.session, _year_id(uow)).values()
-            amounts = {one: one.requested or 0 for one in activities}
-            lines = [NewLine(one.name, amount, shares={one.id: amount}) for one, amount in amounts.items()]
+            amounts = {activity: activity.requested or 0 for activity in activities}
+            lines = [
+                NewLine(activity.name, amount, shares={activity.id: amount}) for activity, amount in amounts.items()
+            ]
             record_statement(uow, _year_id(uow), NewStatement(kind, run.today, lines, SOURCE))
 
 
-def partnership(run: Simulation) -> None:
+def partnership(simulation: Simulation) -> None:
     """Agree on a co-investment in a project, and record that the partners delivered."""
-    partnership_id, task = partnerships.propose(run.engine, UNIT, run.actor())
-    run.meet("2026-10-28", task.element_id)
-    run.go_to("2026-11-03")
-    partnerships.sign(run.engine, partnership_id, run.actor())
-    run.go_to("2026-12-15")
-    partnerships.deliver_and_close(run.engine, partnership_id, run.actor())
+    partnership_id, task = partnerships.propose(simulation.engine, UNIT, simulation.actor())
+    simulation.meet("2026-10-28", task.element_id)
+    simulation.go_to("2026-11-03")
+    partnerships.sign(simulation.engine, partnership_id, simulation.actor())
+    simulation.go_to("2026-12-15")
+    partnerships.deliver_and_close(simulation.engine, partnership_id, simulation.actor())
 
 
-def first_half(run: Simulation) -> None:
+def first_half(simulation: Simulation) -> None:
     """Report the first two quarters."""
-    _quarter(run, "2027-01-06", Milestone.PROCURING, paid=5, committed=20)
-    _quarter(run, "2027-04-05", Milestone.STARTED, paid=30, committed=45)
+    _quarter(simulation, "2027-01-06", Milestone.PROCURING, paid=5, committed=20)
+    _quarter(simulation, "2027-04-05", Milestone.STARTED, paid=30, committed=45)
 
 
 def change(run: Simulation) -> None:
     """Reduce the largest activity by one million baht."""
     with run.acting() as uow:
-        activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda one: one.requested or 0)
+        activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda activity: activity.requested or 0)
         project = uow.session.get_one(YearProject, activity.project_id)
         edit = Edit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION_BAHT})
         send(uow, Request(_year_id(uow), [edit], "ราคากลางลดลง (สมมติ)"))
@@ -69,45 +71,45 @@ def change(run: Simulation) -> None:
     run.complete("2027-05-06", "record_transfer", "approve", document_number="นร 0731/131")
 
 
-def second_half(run: Simulation) -> None:
+def second_half(simulation: Simulation) -> None:
     """Report the last two quarters, and let the unused money lapse."""
-    _quarter(run, "2027-07-05", Milestone.HALF, paid=60, committed=40)
-    _quarter(run, "2027-10-05", Milestone.FINISHED, paid=100, committed=0)
-    with run.working_on("2027-10-07", "record_settlement") as uow:
+    _quarter(simulation, "2027-07-05", Milestone.HALF, paid=60, committed=40)
+    _quarter(simulation, "2027-10-05", Milestone.FINISHED, paid=100, committed=0)
+    with simulation.working_on("2027-10-07", "record_settlement") as uow:
         settle(uow, _year_id(uow))
 
 
-def evaluation(run: Simulation) -> None:
+def evaluation(simulation: Simulation) -> None:
     """Evaluate the year and the five-year plan."""
-    run.go_to("2027-10-20")
+    simulation.go_to("2027-10-20")
     year, plan = Scope(UNIT, YEAR, YEAR), Scope(UNIT, YEAR - 4, YEAR)
-    with run.acting() as uow:
+    with simulation.acting() as uow:
         save_judgement(uow, year, OVERALL, "ทุกโครงการแล้วเสร็จภายในปีงบประมาณ (สมมติ)")
         save_lesson(uow, plan, "prices", OVERALL, "ทบทวนราคากลางก่อนยื่นคำของบประมาณ (สมมติ)")
         conclude(uow, plan)
-    run.complete("2027-10-20", "evaluate")
+    simulation.complete("2027-10-20", "evaluate")
 
 
 def _year_id(uow: UnitOfWork) -> int:
     return uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=YEAR)).one()
 
 
-def _quarter(run: Simulation, day: str, milestone: Milestone, *, paid: int, committed: int) -> None:
+def _quarter(simulation: Simulation, day: str, milestone: Milestone, *, paid: int, committed: int) -> None:
     """Record spending as percentages of each budget, and complete every owner's report task."""
-    run.go_to(day)
-    with run.acting() as uow:
+    simulation.go_to(day)
+    with simulation.acting() as uow:
         year_id, lines, answers = _year_id(uow), [], {}
         position = position_of(uow.session, year_id)
-        for one in activities_of(uow.session, year_id).values():
-            amount = position.of(one.id).budget or 0
+        for activity in activities_of(uow.session, year_id).values():
+            amount = position.of(activity.id).budget or 0
             spent, contracted = amount * paid // 100, amount * committed // 100
-            lines.append(NewLine(one.name, amount, shares={one.id: amount}, paid=spent, committed=contracted))
-            answers[str(one.project_id)] = {
+            lines.append(NewLine(activity.name, amount, shares={activity.id: amount}, paid=spent, committed=contracted))
+            answers[str(activity.project_id)] = {
                 "answer": CHANGED,
                 "milestone": milestone.value,
                 "expected_end": "2027-09-15",
             }
-        quarter_end = run.today.replace(day=1) - dt.timedelta(days=1)
+        quarter_end = simulation.today.replace(day=1) - dt.timedelta(days=1)
         record_statement(uow, year_id, NewStatement(StatementKind.SPENDING, quarter_end, lines, SOURCE))
-    for _task in run.engine.tasks(element_id=RECORD.step):
-        run.complete(day, RECORD.step, progress=answers)
+    for _task in simulation.engine.tasks(element_id=RECORD.step):
+        simulation.complete(day, RECORD.step, progress=answers)

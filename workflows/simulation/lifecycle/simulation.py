@@ -69,8 +69,8 @@ class Simulation:
         """Return the open task of a step."""
         for task in self.engine.tasks(element_id=element, limit=1):
             return task
-        waiting = sorted(one.element_id for one in self.engine.tasks())
-        raise SceneImpossible(f"The task {element} is not open on {self.today}. The open tasks are {waiting}.")
+        open_steps = sorted(open_task.element_id for open_task in self.engine.tasks())
+        raise SceneImpossible(f"The task {element} is not open on {self.today}. The open tasks are {open_steps}.")
 
     def complete(self, day: str, element: str, outcome: str | None = None, **answers: object) -> None:
         """Complete a task on a day as its first candidate. A document number gets that day as its date."""
@@ -102,18 +102,20 @@ class Simulation:
     def new_steps(self) -> list[StepLine]:
         """Return the steps that were finished since the last call, oldest first."""
         tasks = [*self.engine.tasks(state="completed", limit=_LIMIT), *map(self.engine.task, self._closed_by_command)]
-        new = {one.id: one for one in tasks if one.id not in self._reported}
-        self._reported |= new.keys()
-        return sorted((self._line(new[key]) for key in sorted(new, key=int)), key=lambda line: line.done)
+        new_tasks = {task.id: task for task in tasks if task.id not in self._reported}
+        self._reported |= new_tasks.keys()
+        return sorted(
+            (self._line(new_tasks[task_id]) for task_id in sorted(new_tasks, key=int)), key=lambda step: step.done
+        )
 
     def states(self) -> dict[str, str]:
         """Return the state of each plan and cycle by its key, and of the year and the partnership by process id."""
         states = {}
-        for one in self.engine.instances(limit=_LIMIT):
-            if one.process_id in {"planning-cycle", "provincial-plan", "action-cycle", "action-plan"}:
-                states[str(one.business_key)] = str(one.state)
-            elif one.process_id in {"follow-up-year", "partnership"}:
-                states[one.process_id] = str(one.state)
+        for instance in self.engine.instances(limit=_LIMIT):
+            if instance.process_id in {"planning-cycle", "provincial-plan", "action-cycle", "action-plan"}:
+                states[str(instance.business_key)] = str(instance.state)
+            elif instance.process_id in {"follow-up-year", "partnership"}:
+                states[instance.process_id] = str(instance.state)
         return dict(sorted(states.items()))
 
     def _pause(self) -> None:
@@ -125,7 +127,7 @@ class Simulation:
         actor, outcome = self._completion(task)
         position = actor.capacity or task.candidate_groups[0]
         with self.engine.reading() as read:
-            clock = read.session.scalar(select(Clock).filter_by(task_id=int(task.id)))
+            deadline = read.session.scalar(select(Clock).filter_by(task_id=int(task.id)))
             person = read.session.get(Person, actor.id)
             return StepLine(
                 unit=UNIT,
@@ -134,17 +136,20 @@ class Simulation:
                 name=task.name,
                 actor=person.name if person else actor.id,
                 capacity=position_titles(read.session, [position])[position],
-                due_original=clock.original_due if clock else None,
-                due=clock.due if clock else None,
+                due_original=deadline.original_due if deadline else None,
+                due=deadline.due if deadline else None,
                 done=task.ended_at,
-                working_days_late=(clock.working_days_late or 0) if clock else 0,
+                working_days_late=(deadline.working_days_late or 0) if deadline else 0,
                 outcome=outcome,
                 assumed=True,
             )
 
     def _completion(self, task: Task) -> tuple[Actor, str | None]:
+        """Return who completed a task, and with which outcome."""
         if task.id in self._closed_by_command:
             return self._closed_by_command[task.id], None
         history = self.engine.history(task.instance_id, limit=_LIMIT)
-        entry = next(one for one in history if one.kind == "task_completed" and str(one.details["task"]) == task.id)
+        entry = next(
+            entry for entry in history if entry.kind == "task_completed" and str(entry.details["task"]) == task.id
+        )
         return Actor(entry.actor, entry.capacity), text(entry.details, "outcome") or None

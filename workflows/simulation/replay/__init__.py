@@ -1,4 +1,4 @@
-"""Real years on their real calendar, played through the same services that the pages use."""
+"""Replays real planning years on their real calendar, through the services that the web interface uses."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A clock that stands where the script puts it."""
+"""A simulated clock whose time is set by a script."""
 
 from __future__ import annotations
 
@@ -6,15 +6,15 @@ import datetime as dt
 
 
 class ScriptClock:
-    """Tells the moment it was set to; it only goes forward."""
+    """A clock that returns the time it was last set to. It never goes backwards."""
 
     def __init__(self, moment: dt.datetime) -> None:
         self._now = moment.astimezone(dt.UTC)
 
     def now(self) -> dt.datetime:
-        """Return the present moment of the script."""
+        """Return the current simulated time."""
         return self._now
 
     def go_to(self, moment: dt.datetime) -> None:
-        """Go on to a later moment; an earlier one leaves it where it is."""
+        """Advance to a later time. An earlier time leaves the clock unchanged."""
         self._now = max(self._now, moment.astimezone(dt.UTC))

@@ -1,4 +1,4 @@
-"""Whether a database is fresh: nothing that is played as an example may be mixed with real work."""
+"""Checks that a database is empty, because example data must never be mixed with real work."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class NotFresh(DomainError):
 
 
 def holds_work(engine: ProcessEngine) -> bool:
-    """Tell whether anything was ever begun in a database."""
+    """Return whether the database contains any process instance or planning cycle."""
     with engine.reading() as read:
         return bool(read.instances.find(limit=1) or read.session.scalar(select(func.count()).select_from(Cycle)))
 

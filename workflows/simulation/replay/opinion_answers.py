@@ -1,4 +1,4 @@
-"""What drafters do in the register of opinions before a script finishes their tasks."""
+"""Does the planners' work in the opinion register, so that a script can complete their tasks."""
 
 from __future__ import annotations
 
@@ -18,25 +18,25 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def answer_rest(uow: UnitOfWork, key: str, said: Mapping[str, object]) -> None:
-    """Group the unanswered opinions of a round by what they are on, and give each group this answer."""
-    round_, waits = get_round(uow.session, key), Opinion.disposition.is_(None)
-    topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_IN, waits).distinct()
+def answer_rest(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) -> None:
+    """Group the unanswered opinions of a round by subject, and give each group this answer."""
+    round_, is_unanswered = get_round(uow.session, key), Opinion.disposition.is_(None)
+    topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_IN, is_unanswered).distinct()
     for topic in sorted(uow.session.scalars(topics)):
-        group = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id
-        groups.sort_into(uow, round_, group, waits, Opinion.on_what == topic)
-        answer = groups.Answer(code(Disposition, said.get("disposition")), text(said, "reason"))
-        groups.answer(uow, round_, group, answer)
+        group_id = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id
+        groups.sort_into(uow, round_, group_id, is_unanswered, Opinion.on_what == topic)
+        answer = groups.Answer(code(Disposition, answer_fields.get("disposition")), text(answer_fields, "reason"))
+        groups.answer(uow, round_, group_id, answer)
 
 
 def show_effects(uow: UnitOfWork, key: str) -> None:
-    """Name an effect for each accepted group of a round that has none."""
+    """Record an effect on the plan for each accepted group of opinions that has none."""
     round_ = get_round(uow.session, key)
     drafts = Drafts(uow.session, round_)
-    said = {"kind": EffectKind.OBSERVATION, "text": "สำนักงานจังหวัดจะนำไปปรับแผนในปีถัดไป"}
+    effect_fields = {"kind": EffectKind.OBSERVATION, "text": "สำนักงานจังหวัดจะนำไปปรับแผนในปีถัดไป"}
     if drafts.has_other_book:
-        said = {"kind": EffectKind.BOOK, "text": "บทที่ 3"}
+        effect_fields = {"kind": EffectKind.BOOK, "text": "บทที่ 3"}
     elif changed := drafts.changed():
-        said = {"kind": EffectKind.CHANGED, "uid": next(iter(changed))}
-    for group in without_effect(uow.session, round_):
-        name_effect(uow, round_, Effect(group_id=group, **said))
+        effect_fields = {"kind": EffectKind.CHANGED, "uid": next(iter(changed))}
+    for group_id in without_effect(uow.session, round_):
+        name_effect(uow, round_, Effect(group_id=group_id, **effect_fields))

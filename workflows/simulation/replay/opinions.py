@@ -1,4 +1,4 @@
-"""The invented opinions of the demo: how they reach a province, and what its drafters do with them."""
+"""Scenes in which a province receives the demo's invented opinions and its planners answer them."""
 
 from __future__ import annotations
 
@@ -35,20 +35,23 @@ UNIT: Final = "TH-50"
 def with_last_year(
     script: Sequence[Scene | Reissue | Writing], unit: str = UNIT
 ) -> Iterator[Scene | Reissue | Writing]:
-    """Yield a script in which the public is heard too, and shown the lines that it has changed."""
+    """Yield a script with last year's public opinions, their answers and their effects on the plan added."""
     topics = said_in(f"{unit}-opinions")["last_year"]
-    before = {ANSWERING[1]: _settle, AMENDING.element_id: _show_changes}
+    action_before_step = {ANSWERING[1]: _settle, AMENDING.element_id: _show_changes}
     for scene in script:
         if isinstance(scene, Scene) and scene.key.endswith(unit):
             if scene.element == "sign_invitation":
                 yield from _arrivals(scene.key, topics, [scene.at + dt.timedelta(days=days) for days in (1, 2, 3)])
-            elif scene.element in before:
-                yield Writing(at=scene.at, key=scene.key, act=partial(before[scene.element], topics=topics))
+            elif scene.element in action_before_step:
+                yield Writing(at=scene.at, key=scene.key, act=partial(action_before_step[scene.element], topics=topics))
         yield scene
 
 
 def this_year(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[Writing]:
-    """Yield the opinions of some days; on the last a part is settled, and an agency is asked to answer until `due`."""
+    """Yield the scenes in which this year's opinions arrive on the given days.
+
+    On the last day, the planners process some of the opinions and ask an agency to answer by `due`.
+    """
     topics = said_in(f"{UNIT}-opinions")["this_year"]
     yield from _arrivals(key, topics, days)
     yield Writing(at=days[-1], key=key, act=partial(_settle, topics=topics))
@@ -56,69 +59,84 @@ def this_year(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[W
 
 
 def come_late(uow: UnitOfWork, key: str) -> None:
-    """Send an opinion to a round that is over: it waits for the next."""
+    """Send an opinion to a round that has closed, so that the opinion waits for the next round."""
     _send(uow, get_round(uow.session, key), {}, manual_entry.Heard(text="ขอโรงอบลำไยของชุมชน", way=Way.PUBLIC, day=None))
 
 
 def _arrivals(key: str, topics: Sequence[Said], days: Sequence[dt.datetime]) -> Iterator[Writing]:
-    lines = [(topic, line) for topic in topics for line in _lines(topic)]
+    """Yield one scene for each day, spreading the topics' opinions evenly over the days."""
+    opinions = [(topic, fields) for topic in topics for fields in _lines(topic)]
     for number, day in enumerate(days):
-        yield Writing(at=day, key=key, act=partial(_arrive, lines=lines[number :: len(days)]))
+        yield Writing(at=day, key=key, act=partial(_arrive, lines=opinions[number :: len(days)]))
 
 
 def _arrive(uow: UnitOfWork, key: str, lines: Sequence[tuple[Said, list[str]]]) -> None:
+    """Submit the opinions that come through the public site, and enter the others manually."""
     round_ = get_round(uow.session, key)
     draft = find_draft(uow.session, round_)
     assert draft is not None
-    for topic, (way, sector, text) in lines:
-        name = draft.items[about].body.name if (about := _about(round_, topic)) else ""
-        heard = manual_entry.Heard(text=text, way=way, day=day_of(uow.now), sector=sector.strip("-"), on_what=name)
-        if way == Way.PUBLIC:
-            _send(uow, round_, topic, heard, topic.get("receipt") if text == _lines(topic)[0][2] else None)
+    for topic, (channel, sector, text) in lines:
+        name = draft.items[subject_uid].body.name if (subject_uid := _about(round_, topic)) else ""
+        opinion = manual_entry.Heard(
+            text=text, way=channel, day=day_of(uow.now), sector=sector.strip("-"), on_what=name
+        )
+        if channel == Way.PUBLIC:
+            _send(uow, round_, topic, opinion, topic.get("receipt") if text == _lines(topic)[0][2] else None)
         else:
-            manual_entry.key_in(uow, round_, heard, form="")
+            manual_entry.key_in(uow, round_, opinion, form="")
 
 
 def _send(uow: UnitOfWork, round_: Round, topic: Said, heard: manual_entry.Heard, code: str | None = None) -> None:
-    code, phone = code or receipts.code_from(secrets.token_bytes()), secrets.token_hex(8)
-    new = NewOpinion(
-        text=heard.text, way=Way.PUBLIC, channel="site", given_at=uow.now, sector=heard.sector, on_what=heard.on_what,
-        about=_about(round_, topic), once=phone,
-    )  # fmt: skip
+    code, device_id = code or receipts.code_from(secrets.token_bytes()), secrets.token_hex(8)
+    new_opinion = NewOpinion(
+        text=heard.text,
+        way=Way.PUBLIC,
+        channel="site",
+        given_at=uow.now,
+        sector=heard.sector,
+        on_what=heard.on_what,
+        about=_about(round_, topic),
+        once=device_id,
+    )
     doubt = Doubt.NO_WORK if topic.get("held") and not SCREENING.kinds_in(heard.text) else None
-    source = Source(phone, f"network of {phone}", most=1, most_alike=2)
+    source = Source(device_id, f"network of {device_id}", most=1, most_alike=2)
     envelope = public_submission.Envelope(
         code=code, source=source, doubt=doubt, grace=dt.timedelta(), may_wait=True, contact=None
     )
-    public_submission.send(uow.session, round_, new, envelope)
+    public_submission.send(uow.session, round_, new_opinion, envelope)
     if topic.get("withdrawn"):
         public_submission.withdraw(uow.session, *public_submission.get_own(uow.session, code, locked=True))
 
 
 def _settle(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
+    """Withhold, group, publish and answer the opinions, as each topic specifies."""
     round_ = get_round(uow.session, key)
     for topic in topics:
-        own = uow.session.scalars(select(Opinion.id).filter_by(consultation_id=round_.id).where(_of(topic))).all()
+        opinion_ids = uow.session.scalars(
+            select(Opinion.id).filter_by(consultation_id=round_.id).where(_of(topic))
+        ).all()
         if "withheld" in topic:
-            moderation.withhold(uow, round_, own, *topic["withheld"])
+            moderation.withhold(uow, round_, opinion_ids, *topic["withheld"])
         if "topic" in topic:
             groups.sort_into(uow, round_, _group(uow, round_, topic), _of(topic))
-            public_text.release_as_proposed(uow, round_, own)
+            public_text.release_as_proposed(uow, round_, opinion_ids)
         if "answer" in topic:
-            disposition, *words = topic["answer"]
-            groups.answer(uow, round_, _group(uow, round_, topic), groups.Answer(Disposition(disposition), *words))
+            disposition, *answer_texts = topic["answer"]
+            groups.answer(
+                uow, round_, _group(uow, round_, topic), groups.Answer(Disposition(disposition), *answer_texts)
+            )
 
 
 def _ask_agency(uow: UnitOfWork, key: str, topics: Sequence[Said], due: dt.date) -> None:
     round_ = get_round(uow.session, key)
-    for topic in (one for one in topics if "request" in one):
+    for topic in (candidate for candidate in topics if "request" in candidate):
         group = _group(uow, round_, topic)
         agency_tasks.give(uow, round_, group, position=agency_of(UNIT), due=due, request=topic["request"])
 
 
 def _show_changes(uow: UnitOfWork, key: str, topics: Sequence[Said]) -> None:
     round_ = get_round(uow.session, key)
-    for topic in (one for one in topics if "changed" in one):
+    for topic in (candidate for candidate in topics if "changed" in candidate):
         uid = invented_uid(round_.document.unit, topic["changed"])
         name_effect(uow, round_, Effect(group_id=_group(uow, round_, topic), kind=EffectKind.CHANGED, uid=uid))
 
@@ -128,10 +146,11 @@ def _group(uow: UnitOfWork, round_: Round, topic: Said) -> int:
 
 
 def _of(topic: Said) -> ColumnElement[bool]:
-    return Opinion.text.in_([line[2] for line in _lines(topic)]) | (Opinion.on_what == topic.get("with"))
+    return Opinion.text.in_([fields[2] for fields in _lines(topic)]) | (Opinion.on_what == topic.get("with"))
 
 
 def _lines(topic: Said) -> list[list[str]]:
+    """Return the channel, sector and text of each of a topic's opinions."""
     return [line.split(" ", 2) for line in topic["said"].splitlines()]
 
 

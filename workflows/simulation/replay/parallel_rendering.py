@@ -34,13 +34,13 @@ class ParallelPress(Press):
             self.print_due()
             return
         with self._engine.reading() as read:
-            due = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
-            for file_id in sorted(due - self._plans.keys()):
+            due_file_ids = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
+            for file_id in sorted(due_file_ids - self._plans.keys()):
                 file = read.session.get_one(PlanFile, file_id)
                 self._plans[file_id] = read.session.get_one(Document, file.document_id).plan_key
-                source = manuscript_of(read.session, file, site=self._site, now=read.now)
-                for form in () if source.annual else Format:  # `finish` renders action plans
-                    result = self._pool.submit(printed, form, source.file, source.imprint, source.styles[0])
+                manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
+                for form in () if manuscript.annual else Format:  # `finish` renders action plans
+                    result = self._pool.submit(printed, form, manuscript.file, manuscript.imprint, manuscript.styles[0])
                     self._results[file_id, form] = result
 
     def finish(self, plan_key: str | None = None) -> None:
@@ -51,7 +51,7 @@ class ParallelPress(Press):
 
     @override
     def _render(self, file_id: int, manuscript: Manuscript, form: Format, failed: Failed) -> tuple[bytes, Style]:
-        result = self._results.pop((file_id, form), None)
-        if result is None or result.exception() is not None:  # the normal path retries and records the failure
+        future = self._results.pop((file_id, form), None)
+        if future is None or future.exception() is not None:  # the normal path retries and records the failure
             return super()._render(file_id, manuscript, form, failed)
-        return result.result(), manuscript.styles[0]
+        return future.result(), manuscript.styles[0]

@@ -1,9 +1,9 @@
 """The invented people of the demo and the replay: one for each role of cluster NU1 and of the national bodies.
 
-Bodies and units are real, every person is invented and says so (สมมติ). Like real people they hold positions from–to:
-the governor of Mae Hong Son retires in the middle of the replayed year and a deputy governor acts in the place, the
-deputy governor of Lampang signs on behalf of the governor, some hold two positions. There are two administrators: what
-one changes in a process the other approves.
+The bodies and units are real. Every person is invented, and their name is marked with "(สมมติ)". Like real people, they
+hold positions for a period. The governor of Mae Hong Son retires in the middle of the replayed year, and a deputy acts
+as governor. The deputy governor of Lampang signs on behalf of the governor. Some people hold two positions. There are
+two administrators, so that each can approve the other's changes to a process.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ _BASINS: Final = {"TH-50": "ลุ่มน้ำปิง", "TH-51": "ลุ่
 
 @dataclass(frozen=True, slots=True)
 class Performer:
-    """Somebody in an office: who acts for the engine, the name, and the capacity in words."""
+    """The person who acts in a position, with their engine actor, their name and the position's title."""
 
     actor: Actor
     name: str
@@ -52,7 +52,7 @@ class Performer:
 
 @dataclass(frozen=True, slots=True)
 class _Part:
-    """A person of the cast with the positions that they hold."""
+    """An invented person and the positions that they hold."""
 
     id: str
     name: str
@@ -73,20 +73,20 @@ class _Order:
 
 
 def agency_of(unit: str) -> str:
-    """Return the agency of a province that owes its data, as an office."""
+    """Return the position (role@unit) of the province's agricultural agency, which must supply data."""
     return group("agency", f"{unit}-AGRI")
 
 
 def district_of(unit: str) -> str:
-    """Return the office of the province's first district, as an office."""
+    """Return the position (role@unit) of the office of the province's first district."""
     return group("district_office", districts_of(unit)[0].code)
 
 
 def office_holder(engine: ProcessEngine, office: str, when: dt.datetime) -> Performer:
-    """Return who acts in an office (role@unit) at a moment: its holder, else whoever acts in the place.
+    """Return the holder of a position (role@unit) at a given time, or else the substitute.
 
     Raises:
-        UnknownPerson: Nobody does.
+        UnknownPerson: The position has neither a holder nor a substitute.
     """
     with engine.reading() as read:
         holders = holders_of(read.session, office, when)
@@ -99,63 +99,101 @@ def office_holder(engine: ProcessEngine, office: str, when: dt.datetime) -> Perf
 
 
 def seed(session: Session, now: dt.datetime) -> None:
-    """Write the units, people, appointments and acting orders of the cast; who is there already stays as they are."""
+    """Create the units and the invented people, appointments and acting orders. Existing people stay unchanged."""
     seed_units(session)
     for unit in PROVINCES:
         _seed_partners(session, unit)
-    known = set(session.scalars(select(Person.id).where(Person.id.in_(people()))))
-    parts = [part for part in _parts() if part.id not in known]
-    if parts:
-        register_people(session, [(f"{part.name} (สมมติ)", None) for part in parts], ids=[part.id for part in parts])
-    wanted = [
-        Appointment(part.id, position, _began(part.since, now), part.until)
-        for part in parts
-        for position in part.positions
+    existing_ids = set(session.scalars(select(Person.id).where(Person.id.in_(people()))))
+    new_people = [person for person in _parts() if person.id not in existing_ids]
+    if new_people:
+        register_people(
+            session,
+            [(f"{person.name} (สมมติ)", None) for person in new_people],
+            ids=[person.id for person in new_people],
+        )
+    appointments = [
+        Appointment(person.id, position, _began(person.since, now), person.until)
+        for person in new_people
+        for position in person.positions
     ]
-    appoint_all(session, wanted, actor=SYSTEM, now=now)
+    appoint_all(session, appointments, actor=SYSTEM, now=now)
     for order in _ORDERS:
-        if order.person not in known:
+        if order.person not in existing_ids:
             make_order(
-                session, order.person, order.position, kind=order.kind, number=order.number, dated=order.dated,
-                start=_began(order.since, now), end=order.until, actor=SYSTEM, now=now,
-            )  # fmt: skip
+                session,
+                order.person,
+                order.position,
+                kind=order.kind,
+                number=order.number,
+                dated=order.dated,
+                start=_began(order.since, now),
+                end=order.until,
+                actor=SYSTEM,
+                now=now,
+            )
 
 
 def _began(since: dt.datetime, now: dt.datetime) -> dt.datetime:
-    """Let those who are there from the beginning be there even on a clock that stands before it."""
+    """Return when an appointment or order starts. The default start moves back to `now` if that is earlier."""
     return min(since, now) if since == _SINCE else since
 
 
 def people() -> list[str]:
-    """Return the ids of all people of the cast, in the order in which they are shown."""
-    return [part.id for part in _parts()]
+    """Return the IDs of all invented people, in display order."""
+    return [person.id for person in _parts()]
 
 
 def _seed_partners(session: Session, unit: str) -> None:
-    home = provinces()[unit]
+    province = provinces()[unit]
     add_unit(
-        session, f"{unit}-AGRI", kind=UnitKind.AGENCY, parent=unit, sector="regional", owes_data=True,
-        name_th=f"สำนักงานเกษตรและสหกรณ์จังหวัด{home.name_th}",
-        name_en=f"{home.name_en} Provincial Agriculture and Cooperatives Office",
-    )  # fmt: skip
+        session,
+        f"{unit}-AGRI",
+        kind=UnitKind.AGENCY,
+        parent=unit,
+        sector="regional",
+        owes_data=True,
+        name_th=f"สำนักงานเกษตรและสหกรณ์จังหวัด{province.name_th}",
+        name_en=f"{province.name_en} Provincial Agriculture and Cooperatives Office",
+    )
     district = districts_of(unit)[0]
     add_unit(
-        session, district.code, kind=UnitKind.DISTRICT, parent=unit, sector="regional", owes_data=True,
-        name_th=district.name_th, name_en=district.name_en,
-    )  # fmt: skip
+        session,
+        district.code,
+        kind=UnitKind.DISTRICT,
+        parent=unit,
+        sector="regional",
+        owes_data=True,
+        name_th=district.name_th,
+        name_en=district.name_en,
+    )
     add_unit(
-        session, f"{unit}-PAO", kind=UnitKind.LOCAL, parent=unit, sector="local", owes_data=True,
-        name_th=f"องค์การบริหารส่วนจังหวัด{home.name_th}",
-        name_en=f"{home.name_en} Provincial Administrative Organization",
-    )  # fmt: skip
+        session,
+        f"{unit}-PAO",
+        kind=UnitKind.LOCAL,
+        parent=unit,
+        sector="local",
+        owes_data=True,
+        name_th=f"องค์การบริหารส่วนจังหวัด{province.name_th}",
+        name_en=f"{province.name_en} Provincial Administrative Organization",
+    )
     add_unit(
-        session, f"{unit}-CHAMBER", kind=UnitKind.BUSINESS, parent=unit, sector="business",
-        name_th=f"หอการค้าจังหวัด{home.name_th}", name_en=f"{home.name_en} Chamber of Commerce",
-    )  # fmt: skip
+        session,
+        f"{unit}-CHAMBER",
+        kind=UnitKind.BUSINESS,
+        parent=unit,
+        sector="business",
+        name_th=f"หอการค้าจังหวัด{province.name_th}",
+        name_en=f"{province.name_en} Chamber of Commerce",
+    )
     add_unit(
-        session, f"{unit}-BASIN", kind=UnitKind.CIVIL, parent=unit, sector="civil",
-        name_th=f"เครือข่าย{_BASINS[unit]} (สมมติ)", name_en=f"River basin network of {home.name_en} (invented)",
-    )  # fmt: skip
+        session,
+        f"{unit}-BASIN",
+        kind=UnitKind.CIVIL,
+        parent=unit,
+        sector="civil",
+        name_th=f"เครือข่าย{_BASINS[unit]} (สมมติ)",
+        name_en=f"River basin network of {province.name_en} (invented)",
+    )
 
 
 def _parts() -> Iterator[_Part]:
@@ -169,44 +207,72 @@ def _parts() -> Iterator[_Part]:
 
 def _province(unit: str, *names: str) -> Iterator[_Part]:
     governor, deputy, head, planner, agency, district, local, business, civil = names
-    mark = f"demo-{unit.replace('-', '').lower()}"
-    leads = provinces()[unit].leads
-    yield _Part(f"{mark}-planner", planner, (group("province_strategy", unit),))
-    yield _Part(f"{mark}-head", head, (group("province_office_head", unit), group("province_committee", unit)))
-    first = (group("governor", unit), *([group("cluster_head", NU1)] if leads else []))
-    second = (group("deputy_governor", unit), *([group("cluster_committee", NU1)] if leads else []))
+    prefix = f"demo-{unit.replace('-', '').lower()}"
+    leads_cluster = provinces()[unit].leads
+    yield _Part(f"{prefix}-planner", planner, (group("province_strategy", unit),))
+    yield _Part(f"{prefix}-head", head, (group("province_office_head", unit), group("province_committee", unit)))
+    governor_positions = (group("governor", unit), *([group("cluster_head", NU1)] if leads_cluster else []))
+    deputy_positions = (group("deputy_governor", unit), *([group("cluster_committee", NU1)] if leads_cluster else []))
     if unit == "TH-58":
-        yield _Part(f"{mark}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", first, until=_RETIRED)
-        yield _Part(f"{mark}-governor", governor, first, since=_SUCCEEDED)
+        yield _Part(f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_RETIRED)
+        yield _Part(f"{prefix}-governor", governor, governor_positions, since=_SUCCEEDED)
     else:
-        yield _Part(f"{mark}-governor", governor, first)
-    yield _Part(f"{mark}-deputy", deputy, second)
-    yield _Part(f"{mark}-agency", agency, (agency_of(unit),))
-    yield _Part(f"{mark}-district", district, (district_of(unit),))
-    yield _Part(f"{mark}-local", local, (group(LOCAL, f"{unit}-PAO"),))
-    yield _Part(f"{mark}-business", business, (group("business", f"{unit}-CHAMBER"),))
-    yield _Part(f"{mark}-civil", civil, (group("civil_society", f"{unit}-BASIN"),))
+        yield _Part(f"{prefix}-governor", governor, governor_positions)
+    yield _Part(f"{prefix}-deputy", deputy, deputy_positions)
+    yield _Part(f"{prefix}-agency", agency, (agency_of(unit),))
+    yield _Part(f"{prefix}-district", district, (district_of(unit),))
+    yield _Part(f"{prefix}-local", local, (group(LOCAL, f"{unit}-PAO"),))
+    yield _Part(f"{prefix}-business", business, (group("business", f"{unit}-CHAMBER"),))
+    yield _Part(f"{prefix}-civil", civil, (group("civil_society", f"{unit}-BASIN"),))
 
 
 # Governor, deputy, head of the office, planner, agency, district, local government, business, civil society.
 _IN_PROVINCES: Final = {
     "TH-50": (
-        "นายอนุชา วรรณสิริ", "นางพรทิพย์ เรืองเดช", "นายธีรพล จันทร์ทิพย์", "นางสาวกมลชนก ใจแก้ว",
-        "นายสุรชัย ปัญญาดี", "นายทวีศักดิ์ ยอดคำ", "นางรัตนา คำมูล", "นายวรเทพ ศรีวิไล", "นางบัวผัน ต๊ะวงศ์",
+        "นายอนุชา วรรณสิริ",
+        "นางพรทิพย์ เรืองเดช",
+        "นายธีรพล จันทร์ทิพย์",
+        "นางสาวกมลชนก ใจแก้ว",
+        "นายสุรชัย ปัญญาดี",
+        "นายทวีศักดิ์ ยอดคำ",
+        "นางรัตนา คำมูล",
+        "นายวรเทพ ศรีวิไล",
+        "นางบัวผัน ต๊ะวงศ์",
     ),
     "TH-51": (
-        "นายกิตติพงษ์ เมธากุล", "นายนพดล สายใจ", "นางสาวศิริพร อินทะวงศ์", "นายภูวดล แก้วมา",
-        "นางจิราภรณ์ ทองคำ", "นางสาวเบญจวรรณ กันทา", "นายบุญส่ง ลังกา", "นางสาวอรอนงค์ พิพัฒน์", "นายศรีทน มูลใจ",
+        "นายกิตติพงษ์ เมธากุล",
+        "นายนพดล สายใจ",
+        "นางสาวศิริพร อินทะวงศ์",
+        "นายภูวดล แก้วมา",
+        "นางจิราภรณ์ ทองคำ",
+        "นางสาวเบญจวรรณ กันทา",
+        "นายบุญส่ง ลังกา",
+        "นางสาวอรอนงค์ พิพัฒน์",
+        "นายศรีทน มูลใจ",
     ),
     "TH-52": (
-        "นายวิทยา สุวรรณรัตน์", "นายชัยณรงค์ เขื่อนแก้ว", "นางนงลักษณ์ วงค์คำ", "นางสาวพิมพ์ใจ แสงทอง",
-        "นายสมเกียรติ ปินตา", "นายประเสริฐ วังแก้ว", "นางวันเพ็ญ จักรคำ", "นายพงศกร ตันติวงศ์", "นางแสงดา ใจมา",
+        "นายวิทยา สุวรรณรัตน์",
+        "นายชัยณรงค์ เขื่อนแก้ว",
+        "นางนงลักษณ์ วงค์คำ",
+        "นางสาวพิมพ์ใจ แสงทอง",
+        "นายสมเกียรติ ปินตา",
+        "นายประเสริฐ วังแก้ว",
+        "นางวันเพ็ญ จักรคำ",
+        "นายพงศกร ตันติวงศ์",
+        "นางแสงดา ใจมา",
     ),
     "TH-58": (
-        "นางสุภาวดี ชัยประเสริฐ", "นายเอกชัย พนาสันต์", "นายณรงค์ฤทธิ์ ดอยคำ", "นางสาวชุติมา ปายสาร",
-        "นายอาทิตย์ วนาลี", "นางดารุณี ผาบ่อง", "นายจำรัส ขุนยวม", "นางกาญจนา รุ่งเรืองกิจ", "นายซอ พงษ์ไพร",
+        "นางสุภาวดี ชัยประเสริฐ",
+        "นายเอกชัย พนาสันต์",
+        "นายณรงค์ฤทธิ์ ดอยคำ",
+        "นางสาวชุติมา ปายสาร",
+        "นายอาทิตย์ วนาลี",
+        "นางดารุณี ผาบ่อง",
+        "นายจำรัส ขุนยวม",
+        "นางกาญจนา รุ่งเรืองกิจ",
+        "นายซอ พงษ์ไพร",
     ),
-}  # fmt: skip
+}
 _NATIONAL: Final = (
     ("regional_subcommittee", "นางสาวธิดารัตน์ พูนทรัพย์", "NORTH"),
     ("nesdc", "นายปิยะ ศุภมิตร", NATION),
@@ -218,11 +284,20 @@ _NATIONAL: Final = (
 )
 _ORDERS: Final = (
     _Order(
-        "demo-th52-deputy", group("governor", "TH-52"), ActingKind.ON_BEHALF, "2145/2567", dt.date(2024, 10, 1),
+        "demo-th52-deputy",
+        group("governor", "TH-52"),
+        ActingKind.ON_BEHALF,
+        "2145/2567",
+        dt.date(2024, 10, 1),
         _SINCE,
     ),
     _Order(
-        "demo-th58-deputy", group("governor", "TH-58"), ActingKind.IN_PLACE, "2310/2568", dt.date(2025, 9, 29),
-        _RETIRED, _SUCCEEDED,
+        "demo-th58-deputy",
+        group("governor", "TH-58"),
+        ActingKind.IN_PLACE,
+        "2310/2568",
+        dt.date(2025, 9, 29),
+        _RETIRED,
+        _SUCCEEDED,
     ),
-)  # fmt: skip
+)

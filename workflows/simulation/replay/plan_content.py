@@ -1,4 +1,4 @@
-"""What the people of a script do to the content of their plans, by the commands that the pages use."""
+"""Scripted actions that write the content of plans, with the commands that the web interface uses."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 
 def seed_references(session: Session, now: dt.datetime) -> None:
-    """Write what the plans choose from: the offices that lead projects, and invented targets of the region."""
+    """Create the plans' reference data: the offices that lead projects, and the region's invented targets."""
     for unit in PROVINCES:
         for code, name in offices_of(unit).items():
             add_unit(session, code, kind=UnitKind.AGENCY, parent=unit, sector="regional", name_th=name, name_en=name)
@@ -38,52 +38,65 @@ def seed_references(session: Session, now: dt.datetime) -> None:
 
 
 def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True) -> None:
-    """Begin a plan with the one announced last and write a round into it; without one, write all rounds until then."""
+    """Start a plan from the last announced plan, and write the sample content of the round `until`.
+
+    If there is no earlier plan, write all rounds up to `until`. With `looks_at_all`, mark all content as reviewed.
+    """
     is_carried = can_carry_over(uow.session, get_document(uow.session, key))
     (carry_over if is_carried else begin_with_chapters)(uow, key)
-    with writing(uow, key) as copy:
-        _write(copy, until, whole=not is_carried)
-        for uid in copy.content().items if looks_at_all else ():
-            copy.mark_seen(uid)
+    with writing(uow, key) as working_copy:
+        _write(working_copy, until, whole=not is_carried)
+        for uid in working_copy.content().items if looks_at_all else ():
+            working_copy.mark_seen(uid)
 
 
 def amend(uow: UnitOfWork, key: str) -> None:
-    """Write into a plan what its consultation has led to."""
-    with writing(uow, key) as copy:
-        _write(copy, Round.AMENDED, whole=False)
+    """Apply the sample changes that result from a plan's consultation."""
+    with writing(uow, key) as working_copy:
+        _write(working_copy, Round.AMENDED, whole=False)
 
 
 def offer_shared(uow: UnitOfWork, key: str) -> None:
-    """Offer to the cluster what a province's file names."""
+    """Offer the cluster the projects that the province's sample file lists."""
     unit = key.rpartition("/")[2]
-    said = said_in(unit)["offered"]
-    offer(uow, key, [invented_uid(unit, one) for one in said["projects"]], note=said["note"], provinces=said["for"])
+    offer_spec = said_in(unit)["offered"]
+    offer(
+        uow,
+        key,
+        [invented_uid(unit, project_key) for project_key in offer_spec["projects"]],
+        note=offer_spec["note"],
+        provinces=offer_spec["for"],
+    )
 
 
 def take_over(uow: UnitOfWork, key: str) -> None:
-    """Copy into a cluster's plan the projects of its members that its file names, and let them serve its own ends."""
+    """Copy the member provinces' projects that the sample file lists into the cluster's plan.
+
+    Each copy gets the parent and the links of one of the cluster's own projects.
+    """
     cycle, _slash, unit = key.rpartition("/")
-    for taken in said_in(unit)["taken"]:
-        member = f"{cycle}/{taken['from']}"
-        edition = sent_last(uow.session, get_document(uow.session, member))
+    for spec in said_in(unit)["taken"]:
+        member_key = f"{cycle}/{spec['from']}"
+        edition = sent_last(uow.session, get_document(uow.session, member_key))
         assert edition is not None
-        origin = Origin(plan=member, edition=edition, uid=invented_uid(taken["from"], taken["project"]))
+        origin = Origin(plan=member_key, edition=edition, uid=invented_uid(spec["from"], spec["project"]))
         uid = derive(uow, key, origin)
-        with writing(uow, key) as copy:
-            content = copy.content()
-            beside = content.items[invented_uid(unit, taken["beside"])]
-            assert isinstance(beside.body, Project)
-            copy.change(uid, replace(content.items[uid].body, links=beside.body.links))
-            copy.move(uid, beside.parent)
+        with writing(uow, key) as working_copy:
+            content = working_copy.content()
+            sibling = content.items[invented_uid(unit, spec["beside"])]
+            assert isinstance(sibling.body, Project)
+            working_copy.change(uid, replace(content.items[uid].body, links=sibling.body.links))
+            working_copy.move(uid, sibling.parent)
 
 
 def _write(copy: WorkingCopy, until: Round, *, whole: bool) -> None:
+    """Write the sample content of the round `until`, or with `whole` that of all rounds up to it."""
     titles = chapters_for(copy.frame)
-    present = {one.body.name: one.uid for one in copy.content().every(Section)}
-    plan = Invented(copy.frame, until, {number: present[title] for number, title in titles.items()})
+    uid_by_title = {section.body.name: section.uid for section in copy.content().every(Section)}
+    plan = Invented(copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})
     for key in plan.said if whole else said_in(copy.frame.unit)[until]:
-        for item in plan.items(key, titles.get(key, "")):
-            if copy.find(item.uid) is None:
-                copy.add(item)
+        for content_object in plan.items(key, titles.get(key, "")):
+            if copy.find(content_object.uid) is None:
+                copy.add(content_object)
             else:
-                copy.change(item.uid, item.body)
+                copy.change(content_object.uid, content_object.body)

@@ -1,4 +1,4 @@
-"""Plays scenes: moves the clock, finds the task, lets the holder of the office complete it as the pages would."""
+"""Plays a script. For each scene, it advances the clock and completes the task as the position's holder."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ class SceneImpossible(DomainError):
 
 
 Cast = Callable[[str, dt.datetime], Performer]
-"""Names the holder of an office (role@unit) at a moment."""
+"""A function that returns the holder of a position (role@unit) at a given time."""
 
 
 class Player:
@@ -80,10 +80,10 @@ class Player:
         self._press = ParallelPress(engine, site=site, pool=pool)
 
     def play(self, scenes: Iterable[Scene | Reissue | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
-        """Play scenes in the order of their moments; yields the lines of each.
+        """Play scenes in chronological order, and yield the steps that each scene finished.
 
         Raises:
-            SceneImpossible: The process is not where the script expects it.
+            SceneImpossible: A scene needs a task that is not open.
         """
         for scene in sorted(scenes, key=lambda scene: scene.at):
             self.pass_time(scene.at)
@@ -96,20 +96,20 @@ class Player:
                 self._write(scene)
                 yield ()
                 continue
-            lines = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
+            steps = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
             self._press.start()
-            self._engine.run_due()  # whoever has to go on with it hears so now, not over night
-            yield lines
+            self._engine.run_due()  # Notify the next assignees now instead of overnight.
+            yield steps
         self._press.finish()
 
     def pass_time(self, until: dt.datetime) -> None:
-        """Let the days go by, each with what falls due over night and what offices are told when they open."""
+        """Advance the clock, running due jobs after each midnight and when the offices open."""
         now = self._clock.now()
-        days = (day_of(now) + dt.timedelta(days=n) for n in range((day_of(until) - day_of(now)).days + 1))
+        days = (day_of(now) + dt.timedelta(days=offset) for offset in range((day_of(until) - day_of(now)).days + 1))
         stops = [now + LATER, *(moment_of(day, time) for day in days for time in _STOPS)]
         due: dt.datetime | None = min(now, until)
         for moment in stops:
-            if self._clock.now() < moment < until and due is not None and due <= moment:  # as the worker, which sleeps
+            if self._clock.now() < moment < until and due is not None and due <= moment:  # Skip idle times.
                 self._clock.go_to(moment)
                 due = self._engine.work().next_at
         self._clock.go_to(until)
@@ -128,7 +128,8 @@ class Player:
             variables["outcome"] = scene.outcome
         if scene.comment is not None:
             variables["comment"] = scene.comment
-        if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:  # else its form has rows
+        # Otherwise the form has rows.
+        if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:
             with self._engine.unit_of_work(performer.actor) as uow:
                 answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
         self._fill_rows(task, variables)
@@ -138,7 +139,10 @@ class Player:
         return [*self._lines(scene, task, performer, variables), *self._publish(scene, performer.actor)]
 
     def _publish(self, scene: Scene, actor: Actor) -> Sequence[StepLine]:
-        """Publish answers as soon as they are ready; no script says so, since older diagrams have no such step."""
+        """Publish the answers to opinions once they are ready.
+
+        Scripts omit this step, because older diagrams lack it.
+        """
         is_ready = scene.element in {ANSWERING[1], AMENDING.element_id}
         if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
             return ()
@@ -155,18 +159,25 @@ class Player:
     def _pin(self, scene: Scene, task: Task, actor: Actor) -> None:
         with self._engine.unit_of_work(actor) as uow:
             document = get_document(uow.session, scene.plan or scene.key)
-            found = edition_content(uow, document.plan_key)
+            edition = edition_content(uow, document.plan_key)
             for uid, remark in scene.pins.items():
                 pin = Pin(
-                    document_id=document.id, edition=found.edition, body=split_group(task.candidate_groups[0])[0],
-                    task_id=task.id, uid=uid, name=found.content.items[uid].body.name, text=remark, actor=actor.id,
-                    capacity=actor.capacity, at=uow.now,
-                )  # fmt: skip
+                    document_id=document.id,
+                    edition=edition.edition,
+                    body=split_group(task.candidate_groups[0])[0],
+                    task_id=task.id,
+                    uid=uid,
+                    name=edition.content.items[uid].body.name,
+                    text=remark,
+                    actor=actor.id,
+                    capacity=actor.capacity,
+                    at=uow.now,
+                )
                 add_pin(uow.session, document, pin)
 
     def _find(self, scene: Scene) -> Task:
-        found = self._engine.tasks(business_key=scene.key, element_id=scene.element, limit=1_000)
-        for task in found:
+        tasks = self._engine.tasks(business_key=scene.key, element_id=scene.element, limit=1_000)
+        for task in tasks:
             if scene.office is not None and scene.office not in task.candidate_groups:
                 continue
             if scene.plan is not None:
@@ -174,13 +185,16 @@ class Player:
                 if text(mapping(task.variables.get("plan")), "plan_key") != scene.plan:
                     continue
             return self._engine.task(task.id)
-        waiting = sorted({task.element_id for task in self._engine.tasks(business_key=scene.key, limit=1_000)})
+        open_ids = sorted({task.element_id for task in self._engine.tasks(business_key=scene.key, limit=1_000)})
         raise SceneImpossible(
-            f"Expected an open task {scene.element} of {scene.key} at {scene.at.isoformat()}, but open are {waiting}."
+            f"Expected an open task {scene.element} of {scene.key} at {scene.at.isoformat()}, but open are {open_ids}."
         )
 
     def _fill_rows(self, task: Task, variables: dict[str, object]) -> None:
-        """Answer lists with given rows as the form does: the rows of the process, with what the script says of each."""
+        """Fill the form's lists by merging the script's answers into the rows that the process provides.
+
+        The script's answer under the key "*" is the default for every row.
+        """
         if "invitations" in variables:  # the form proposes whom to invite; the script adds its own
             variables["invitations"] = [*rows(task.variables.get("suggested")), *rows(variables["invitations"])]
         for name, source, key in (
@@ -188,13 +202,16 @@ class Player:
             ("answers", "unanswered", "text"),
             ("outcomes", "plans", "unit"),
         ):
-            said = variables.get(name)
-            if isinstance(said, Mapping):
-                given = rows(task.variables.get(source))
-                usual = mapping(said.get("*"))
-                variables[name] = [{**row, **usual, **mapping(said.get(text(row, key)))} for row in given]
+            script_answers = variables.get(name)
+            if isinstance(script_answers, Mapping):
+                task_rows = rows(task.variables.get(source))
+                defaults = mapping(script_answers.get("*"))
+                variables[name] = [
+                    {**row, **defaults, **mapping(script_answers.get(text(row, key)))} for row in task_rows
+                ]
 
     def _upload(self, scene: Scene, actor: Actor) -> int:
+        """Attach the scene's sample files to the plan, and return the number of their edition."""
         edition = None
         for role in scene.upload:
             stored = self._store.put(io.BytesIO(sample_pdf(f"{scene.plan or scene.key} {role} {scene.at.isoformat()}")))
@@ -207,10 +224,10 @@ class Player:
     def _reissue(self, scene: Reissue) -> Sequence[StepLine]:
         performer = self._cast(scene.office, scene.at)
         with self._engine.reading() as read:
-            before = due_row(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
-            original = before.original_due if before is not None else None
+            calendar_row = due_row(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
+            original_due = calendar_row.original_due if calendar_row is not None else None
         with self._engine.unit_of_work(performer.actor) as uow:
-            kept = commands.reissue_due(
+            change = commands.reissue_due(
                 uow,
                 scene.cycle,
                 step=scene.step,
@@ -218,7 +235,7 @@ class Player:
                 reason=scene.reason,
                 order_ref=scene.order_ref,
             )
-            due = kept.new_due
+            due = change.new_due
         return [
             StepLine(
                 unit=NATION,
@@ -227,7 +244,7 @@ class Player:
                 name=f"ปรับกำหนดเวลา: {scene.reason}",
                 actor=performer.name,
                 capacity=performer.capacity,
-                due_original=original,
+                due_original=original_due,
                 due=due,
                 done=self._clock.now(),
                 working_days_late=0,
@@ -239,14 +256,15 @@ class Player:
     def _lines(
         self, scene: Scene, task: Task, performer: Performer, variables: Mapping[str, object]
     ) -> Sequence[StepLine]:
+        """Describe a completed task as one step, or as one step for each unit if it decided several plans."""
         with self._engine.reading() as read:
             step = read.session.scalar(select(Step).where(Step.task_id == task.id))
             assert step is not None
             original, due, late = step.original_due, step.due, step.working_days_late or 0
             done = step.done_at or self._clock.now()
             plan = scene.plan or scene.key
-            names = subjects(read.session, [plan])
-        own = plan.rpartition("/")[2] if plan in names and names[plan].plan_key else NATION
+            subject_by_key = subjects(read.session, [plan])
+        plan_unit = plan.rpartition("/")[2] if plan in subject_by_key and subject_by_key[plan].plan_key else NATION
         outcomes: dict[str, str | None] = {
             text(row, "unit"): text(row, "decision") for row in rows(variables.get("outcomes"))
         }
@@ -265,26 +283,26 @@ class Player:
                 outcome=outcome or None,
                 assumed=scene.assumed,
             )
-            for unit, outcome in (outcomes or {own: scene.outcome}).items()
+            for unit, outcome in (outcomes or {plan_unit: scene.outcome}).items()
         ]
 
 
-def sample_pdf(words: str) -> bytes:
-    """A small but real PDF: one empty page, whose title says what it stands for."""
-    parts = [
+def sample_pdf(title: str) -> bytes:
+    """Return a minimal valid PDF with one empty page and the given title."""
+    pdf_objects = [
         b"<< /Type /Catalog /Pages 2 0 R >>",
         b"<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
         b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] >>",
-        b"<< /Title <feff" + words.encode("utf-16-be").hex().encode() + b"> >>",
+        b"<< /Title <feff" + title.encode("utf-16-be").hex().encode() + b"> >>",
     ]
     content = b"%PDF-1.7\n"
-    places = []
-    for number, part in enumerate(parts, start=1):
-        places.append(len(content))
-        content += b"%d 0 obj\n%b\nendobj\n" % (number, part)
-    table = b"".join(b"%010d 00000 n \n" % place for place in places)
-    count = len(parts) + 1
+    offsets = []
+    for number, pdf_object in enumerate(pdf_objects, start=1):
+        offsets.append(len(content))
+        content += b"%d 0 obj\n%b\nendobj\n" % (number, pdf_object)
+    xref_table = b"".join(b"%010d 00000 n \n" % offset for offset in offsets)
+    count = len(pdf_objects) + 1
     return content + (
         b"xref\n0 %d\n0000000000 65535 f \n%btrailer\n<< /Size %d /Root 1 0 R /Info 4 0 R >>\nstartxref\n%d\n%%%%EOF\n"
-        % (count, table, count, len(content))
+        % (count, xref_table, count, len(content))
     )

@@ -1,4 +1,4 @@
-"""What a replay tells: each step with planned and actual dates, the state of each unit's run, and the audit."""
+"""The result of a replay: each step's planned and actual dates, the instances' states and the audit check."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.core.calendar import BANGKOK
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepLine:
-    """One step of the year."""
+    """One finished step in the report of a replay."""
 
     unit: str
     process: str
@@ -26,7 +26,7 @@ class StepLine:
     assumed: bool
 
     def as_json(self) -> dict[str, object]:
-        """Return it for machines; moments in ISO 8601 with the offset of Thailand."""
+        """Return the step as JSON data. Times are in ISO 8601 with Thailand's offset."""
         return {
             "unit": self.unit,
             "process": self.process,
@@ -44,7 +44,7 @@ class StepLine:
 
 @dataclass(frozen=True, slots=True)
 class ReplayResult:
-    """The whole year."""
+    """All steps of a replay, the final state of each instance and the result of verifying the audit log."""
 
     steps: tuple[StepLine, ...]
     instances: dict[str, str]
@@ -52,7 +52,7 @@ class ReplayResult:
     verified: bool
 
     def as_json(self) -> dict[str, object]:
-        """Return it for machines."""
+        """Return the result as JSON data."""
         return {
             "steps": [step.as_json() for step in self.steps],
             "instances": dict(self.instances),
@@ -60,5 +60,5 @@ class ReplayResult:
         }
 
 
-def _moment(value: dt.datetime | None) -> str | None:
-    return value.astimezone(BANGKOK).isoformat(timespec="seconds") if value is not None else None
+def _moment(moment: dt.datetime | None) -> str | None:
+    return moment.astimezone(BANGKOK).isoformat(timespec="seconds") if moment is not None else None

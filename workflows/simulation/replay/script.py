@@ -1,4 +1,7 @@
-"""Words of a script: a scene is one act of one office at a moment; the scenes of all units are played in time."""
+"""The building blocks of a replay script.
+
+A scene is one action of one office at a given time. The scenes of all units are played in chronological order.
+"""
 
 from __future__ import annotations
 
@@ -14,12 +17,12 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 Act = Callable[["UnitOfWork", str], None]
-"""Does something to the plan of a key."""
+"""A function that changes the plan with the given key."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Scene:
-    """Complete the task `element` of a plan or cycle (`key`), as `office` (role@unit), with these variables."""
+    """A scene in which `office` (role@unit) completes the task `element` of the plan or cycle `key`."""
 
     at: dt.datetime
     key: str
@@ -27,16 +30,16 @@ class Scene:
     variables: Mapping[str, object] = field(default_factory=dict)
     outcome: str | None = None
     comment: str | None = None
-    office: str | None = None  # where several have the same task: agencies, invited parties
+    office: str | None = None  # needed if several offices have the same task, such as agencies or invitees
     plan: str | None = None  # in the national review: which plan the task is about
-    upload: tuple[FileRole, ...] = ()  # files for the next edition, made before the task is completed
+    upload: tuple[FileRole, ...] = ()  # files to attach to the next edition before completing the task
     pins: Mapping[str, str] = field(default_factory=dict)  # remarks of a national body, by the uids of their objects
     assumed: bool = True
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Claim:
-    """Claim the task that a later scene completes."""
+    """A scene that claims the task that a later scene completes."""
 
     at: dt.datetime
     scene: Scene
@@ -44,7 +47,7 @@ class Claim:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Writing:
-    """Do something to the content or the opinions of a plan, as its writers; it is no step of the process."""
+    """A scene in which the planners change a plan's content or opinions. It is not a step of the process."""
 
     at: dt.datetime
     key: str
@@ -53,7 +56,7 @@ class Writing:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reissue:
-    """Give a step of the calendar another date."""
+    """A scene that reschedules a step in the cycle's calendar."""
 
     at: dt.datetime
     cycle: str
@@ -66,5 +69,5 @@ class Reissue:
 
 
 def at(day: str, time: str = "10:00") -> dt.datetime:
-    """Return a moment in Thailand."""
+    """Return the datetime for an ISO date and a time of day in Thailand."""
     return dt.datetime.fromisoformat(f"{day}T{time}:00").replace(tzinfo=BANGKOK)

@@ -1,4 +1,4 @@
-"""What an installation lends to a trial: its calendars and the processes that a draft calls; all of it is only read."""
+"""Gives a test run read-only access to the installation's calendars and to the processes that a draft calls."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from workflows.plans.schedule.due_dates import CycleDueDates
 
 
 class LentDueDates:
-    """Answers due dates by the calendar and the cycles of the installation, whichever store asks."""
+    """Computes due dates from the installation's calendar and cycles, ignoring the test run's own session."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -27,50 +27,53 @@ class LentDueDates:
         return self._calendar.resolve(self._session, value, now=now, variables=variables)
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:  # noqa: ARG002
-        """Return a due date with what it was counted by."""
+        """Return a due date together with the rule by which it was calculated."""
         return self._calendar.spell(self._session, value, now=now, variables=variables)
 
 
 class LentWorkingDays:
-    """Counts working days for expressions by the calendar of the installation."""
+    """Counts working days for FEEL expressions, using the installation's calendar."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
         self._calendar = UnitCalendar(areas_or_nation)
 
     def add(self, session: Session, day: dt.date, count: int, unit: str) -> dt.date:  # noqa: ARG002
-        """Return the day so many working days of a unit after a day; before it, where negative."""
+        """Add `count` working days of a unit to a date. A negative count goes backwards."""
         return self._calendar.add(self._session, day, count, unit)
 
     def between(self, session: Session, start: dt.date, end: dt.date, unit: str) -> int:  # noqa: ARG002
-        """Return how many working days of a unit lie after a day up to and with another; negative backwards."""
+        """Count a unit's working days after `start`, up to and including `end`.
+
+        The count is negative if `end` is earlier.
+        """
         return self._calendar.between(self._session, start, end, unit)
 
 
 @dataclass(frozen=True, slots=True)
 class Lent:
-    """The files of a draft with what they need of the installation."""
+    """The files of a draft, with the called processes and calendars that they need from the installation."""
 
     files: Mapping[str, bytes]
     process_id: str
-    """The process that is tried; the first of the files, where they have none with this id."""
+    """The process to run. If the files have no process with this ID, their first process runs."""
     called: Sequence[Mapping[str, bytes]]
     due_dates: LentDueDates
     working_days: LentWorkingDays
 
 
 def lend(read: UnitOfWork, draft_id: int) -> Lent:
-    """Return what a trial of a draft needs, for as long as this reading is open.
+    """Return the environment for a test run of a draft. It is valid only while `read` is open.
 
     Raises:
-        DraftNotFound: There is none with this id.
+        DraftNotFound: There is no draft with this ID.
     """
     files, process_id = read.drafts.files(draft_id), read.drafts.get(draft_id).process_id
     return _lent(read, files, process_id, read.drafts.called(draft_id))
 
 
 def lend_version(read: UnitOfWork, definition_id: int) -> Lent:
-    """Return what a trial of a deployed version needs, for as long as this reading is open."""
+    """Return the environment for a test run of a deployed version. It is valid only while `read` is open."""
     process = read.deployments.process(definition_id)
     return _lent(read, read.deployments.files(definition_id), process.id, read.deployments.called_from([process]))
 

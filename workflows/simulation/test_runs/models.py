@@ -1,4 +1,4 @@
-"""The tables of trials (trial_*): what each person has done in the trial of a draft, and trials kept as scenarios."""
+"""The tables (trial_*) for each person's current test run of a draft, and for test runs saved as scenarios."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class TrialRun(Base):
-    """The one trial of a draft that a person has in hand."""
+    """A person's current test run of a draft. There is at most one for each person and draft."""
 
     __tablename__ = "trial_run"
     __table_args__ = (UniqueConstraint("draft_id", "person_id"),)
@@ -18,13 +18,13 @@ class TrialRun(Base):
     id: Mapped[Key]
     draft_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_draft.id"))
     person_id: Mapped[Txt]
-    revision: Mapped[int]  # of the draft, when the trial was begun
-    script: Mapped[Txt]  # JSON: beginning, data, moves
+    revision: Mapped[int]  # the draft's revision when the test run started
+    script: Mapped[Txt]  # JSON: the start time, the data and the moves
     changed_at: Mapped[Moment]
 
 
 class TrialScenario(Base):
-    """A trial with a name, which a draft must come through as it did when somebody accepted its outcome."""
+    """A named test run. Replaying it on the draft must give the outcome that somebody accepted."""
 
     __tablename__ = "trial_scenario"
     __table_args__ = (UniqueConstraint("draft_id", "name"),)
@@ -34,7 +34,7 @@ class TrialScenario(Base):
     name: Mapped[Txt]
     script: Mapped[Txt]  # as in trial_run
     expected: Mapped[Txt]  # JSON: the outcome that was accepted
-    found: Mapped[Txt]  # JSON: the outcome when it was played last
-    played_with: Mapped[Txt]  # hash of the files that it was played with last
+    found: Mapped[Txt]  # JSON: the outcome of the latest replay
+    played_with: Mapped[Txt]  # hash of the files used in the latest replay
     saved_by: Mapped[Txt]
     saved_at: Mapped[Moment]

@@ -1,4 +1,4 @@
-"""What a trial came to, and in what two outcomes of the same steps differ: plain values, compared without an engine."""
+"""Describes the outcome of a test run and compares two outcomes. They are plain values that need no engine."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Path: TypeAlias = tuple[tuple[str, str], ...]
 
 @dataclass(frozen=True, slots=True)
 class Due:
-    """A task that appeared, and on which day it was due."""
+    """A task that was created during a test run, and its due date."""
 
     element_id: str
     name: str
@@ -24,33 +24,33 @@ class Due:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Outcome:
-    """The way of a run, its due dates, and its end."""
+    """The path that a test run took, its due dates and its end date."""
 
     path: Path
-    """The elements that were entered, in their order, each with its name."""
+    """The ID and name of each element that was entered, in order."""
     dues: tuple[Due, ...]
     ended: dt.date | None
-    """On which day it ended; None while it has not."""
+    """The date on which the instance ended, or None if it has not ended."""
     undone: int = 0
-    """How many of the steps could not be done."""
+    """The number of the script's moves that could not be applied."""
 
 
 class What(StrEnum):
-    """In what an outcome differs."""
+    """The ways in which an outcome can differ from an earlier one."""
 
-    UNDONE = "undone"  # so many steps cannot be done any more
+    UNDONE = "undone"  # some moves can no longer be applied
     LEFT_OUT = "left_out"
     REACHED = "reached"
-    OTHER_WAY = "other_way"  # between steps that both reach
+    OTHER_WAY = "other_way"  # the path differs between steps that both outcomes reach
     DUE = "due"
-    ENDS = "ends"  # it did not before
+    ENDS = "ends"  # the instance now ends, but did not before
     ENDS_NOT = "ends_not"
     END_MOVED = "end_moved"
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """One difference, with what a sentence about it needs."""
+    """One difference between two outcomes, with the details needed to describe it."""
 
     what: What
     step: str = ""
@@ -60,7 +60,7 @@ class Difference:
 
 
 def differences(before: Outcome, after: Outcome) -> list[Difference]:
-    """Return in what the same steps come to something else."""
+    """Return the differences between two outcomes of the same script."""
     return [
         *([Difference(What.UNDONE, count=after.undone)] if after.undone > before.undone else ()),
         *_of_paths(before.path, after.path),
@@ -70,29 +70,29 @@ def differences(before: Outcome, after: Outcome) -> list[Difference]:
 
 
 def written_outcome(outcome: Outcome) -> str:
-    """Return an outcome as it is stored."""
+    """Serialise an outcome to JSON for storage."""
     return write_variables(asdict(outcome)).decode()
 
 
 def read_outcome(stored: str) -> Outcome:
-    """Return a stored outcome."""
-    found = read_variables(stored)
+    """Parse a stored outcome."""
+    fields = read_variables(stored)
     return Outcome(
-        path=tuple((element, name) for element, name in found["path"]),
-        dues=tuple(Due(**due) for due in found["dues"]),
-        ended=found["ended"],
-        undone=found["undone"],
+        path=tuple((element, name) for element, name in fields["path"]),
+        dues=tuple(Due(**due) for due in fields["dues"]),
+        ended=fields["ended"],
+        undone=fields["undone"],
     )
 
 
 def _of_paths(before: Path, after: Path) -> Iterator[Difference]:
-    """Compare the ways: steps with a name one by one, and whether the rest is the same."""
-    old, new = dict(before), dict(after)
-    left_out = {element: name for element, name in old.items() if name and element not in new}
-    reached = {element: name for element, name in new.items() if name and element not in old}
-    yield from (Difference(What.LEFT_OUT, name) for name in left_out.values())
+    """Yield each named step that is now skipped or reached, and one difference if the remaining paths differ."""
+    old_names, new_names = dict(before), dict(after)
+    skipped = {element: name for element, name in old_names.items() if name and element not in new_names}
+    reached = {element: name for element, name in new_names.items() if name and element not in old_names}
+    yield from (Difference(What.LEFT_OUT, name) for name in skipped.values())
     yield from (Difference(What.REACHED, name) for name in reached.values())
-    rest = [[element for element, _name in path if element not in {**left_out, **reached}] for path in (before, after)]
+    rest = [[element for element, _name in path if element not in {**skipped, **reached}] for path in (before, after)]
     if rest[0] != rest[1]:
         yield Difference(What.OTHER_WAY)
 
@@ -115,10 +115,10 @@ def _of_ends(before: dt.date | None, after: dt.date | None) -> Iterator[Differen
 
 
 def _numbered(dues: Sequence[Due]) -> dict[tuple[str, int], Due]:
-    """Return due dates by step and by how often it had come before."""
-    found: dict[tuple[str, int], Due] = {}
-    times: dict[str, int] = {}
+    """Return the due dates by element ID and occurrence of that element, counted from 1."""
+    by_occurrence: dict[tuple[str, int], Due] = {}
+    counts: dict[str, int] = {}
     for due in dues:
-        times[due.element_id] = times.get(due.element_id, 0) + 1
-        found[due.element_id, times[due.element_id]] = due
-    return found
+        counts[due.element_id] = counts.get(due.element_id, 0) + 1
+        by_occurrence[due.element_id, counts[due.element_id]] = due
+    return by_occurrence

@@ -1,4 +1,4 @@
-"""Whom the ladders would have reminded of the tasks of a trial, and when: worked out, sent to nobody."""
+"""Computes the reminders that the escalation policies would send in a test run. Nothing is sent."""
 
 from __future__ import annotations
 
@@ -19,29 +19,29 @@ from workflows.organization.structure.calendar_areas import areas_of
 
 @dataclass(frozen=True, slots=True)
 class Reminder:
-    """What a ladder says of a task on a day."""
+    """A reminder about a task that an escalation policy would send."""
 
     at: dt.datetime
     task: str
     days: int
-    """Working days after the due day; before it, where negative."""
+    """The number of working days after the due date. It is negative before the due date."""
     tells: tuple[str, ...]
-    """Audiences, as rungs name them."""
+    """The audiences to notify, as the escalation levels name them."""
 
 
 def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datetime) -> Iterator[Reminder]:
-    """Yield what the ladder of a task says until a moment, by the ladders and the calendar of the installation."""
+    """Yield a task's reminders up to `until`, using the installation's escalation policies and calendar."""
     if task.due_at is None:
         return
     groups = task.candidate_groups
-    named = task.properties.get(LADDER, "")
-    ladder = read_ladders(session).ladder_for(task.process_id, task.element_id, role_of(groups), named)
+    policy_name = task.properties.get(LADDER, "")
+    policy = read_ladders(session).ladder_for(task.process_id, task.element_id, role_of(groups), policy_name)
     days_off = read_calendar(session, areas_of(session, unit_of(groups))).days_off
-    climbed = None
+    last_offset = None
     due = late_from(task.due_at, task.at)
-    while (found := next_step(ladder.steps, due, days_off, climbed=climbed, since=task.at)) is not None:
-        if found.at > until:
+    while (upcoming := next_step(policy.steps, due, days_off, climbed=last_offset, since=task.at)) is not None:
+        if upcoming.at > until:
             return
-        climbed = found.step.days
-        told = dict.fromkeys(audience for rung, _time in found.step.rungs for audience in rung.tells)
-        yield Reminder(found.at, task.name, climbed, tuple(told))
+        last_offset = upcoming.step.days
+        audiences = dict.fromkeys(audience for level, _time in upcoming.step.rungs for audience in level.tells)
+        yield Reminder(upcoming.at, task.name, last_offset, tuple(audiences))

@@ -41,29 +41,29 @@ from workflows.simulation.test_runs.stubs import StandIns
 
 MOST_MOVES: Final = 200
 LONGEST: Final = dt.timedelta(days=10 * 366)
-"""How far the clock of a trial can go from its beginning."""
+"""How far the simulated clock can advance from the start of a test run."""
 SECONDS: Final = 20.0
-"""How long one playing may take: whoever waits for a page waits no longer."""
+"""The real time that playing a script may take. It is short, because a user is waiting for the page."""
 MOST_SHOWN: Final = 100
-# A diagram that turns in a circle is found soon, and what fails is told at once instead of being tried again.
+# These low limits detect an endless loop quickly, and report a failed job at once instead of retrying it.
 _CONFIG: Final = dataclasses.replace(
     config(), steps_without_wait=2_000, max_items=200, max_call_depth=10, job_retries=1
 )
 
 
 class Heard:
-    """A listener of the engine that remembers; what is told twice counts once."""
+    """An engine listener that records a test run's events. An event that is delivered twice counts once."""
 
     def __init__(self) -> None:
         self.tasks: dict[str, engine.events.TaskCreated] = {}
         self.ended: dict[str, dt.datetime] = {}
-        """When tasks were done or no longer needed, by their ids."""
+        """The time at which each task was completed or cancelled, by task ID."""
         self.messages: dict[int, engine.events.MessagePublished] = {}
         self.run = ""
-        """The id of the first run that no other began; empty before there is one."""
+        """The ID of the first top-level instance. It is empty until an instance starts."""
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG002
-        """Remember one event."""
+        """Record one event."""
         if isinstance(event, engine.events.TaskCreated):
             self.tasks[event.task_id] = event
         elif isinstance(event, engine.events.TaskCompleted | engine.events.TaskCancelled):
@@ -75,17 +75,17 @@ class Heard:
 
 
 class Hindrance(StrEnum):
-    """Why a move cannot be done."""
+    """The reasons why a move cannot be applied."""
 
-    NO_TASK = "no_task"  # it does not wait (any more)
-    NO_RECEIVER = "no_receiver"  # nobody waits for this message (any more)
-    PAST = "past"  # time does not go back
+    NO_TASK = "no_task"  # the task is not open
+    NO_RECEIVER = "no_receiver"  # nothing is waiting for this message
+    PAST = "past"  # the clock cannot go backwards
     TOO_FAR = "too_far"
     TOO_MANY = "too_many"
-    TOO_LONG = "too_long"  # the machine has worked on it for too long
-    NO_CHOICE = "no_choice"  # this step cannot be begun (any more)
-    REFUSED = "refused"  # the engine says no
-    OWN_ANSWER = "own_answer"  # no example fits: somebody has to answer
+    TOO_LONG = "too_long"  # the test run exceeded its timeout
+    NO_CHOICE = "no_choice"  # this optional step cannot be started
+    REFUSED = "refused"  # the engine rejected the command
+    OWN_ANSWER = "own_answer"  # no sample answer fits, so the user must answer
 
 
 class MoveRefused(Exception):
@@ -93,13 +93,13 @@ class MoveRefused(Exception):
 
     def __init__(self, why: Hindrance, code: str = "") -> None:
         self.why = why
-        self.code = code  # of the engine, where it refused
+        self.code = code  # the engine's error code, if the engine rejected the move
         super().__init__(f"Expected a move that can be done as the run stands, but: {why}.")
 
 
 @dataclass(frozen=True, slots=True)
 class Done:
-    """A move that was done: when, and at which step."""
+    """A move that was applied, with its time and the name of its step."""
 
     at: dt.datetime
     move: Move
@@ -107,20 +107,20 @@ class Done:
 
 
 class Trial:
-    """A run as it stands; it ends with the store that it is played on."""
+    """A test run in progress. Its state exists only in a temporary store, until `close` is called."""
 
     def __init__(self, lent: Lent, script: Script, *, seconds: float = SECONDS) -> None:
-        """Play a script from its beginning, as far as it goes.
+        """Play a script from its start until it ends or a move is refused.
 
         Raises:
-            DeploymentRejected: The check would refuse the files.
+            DeploymentRejected: The files fail the deployment check.
         """
         self._until = time.monotonic() + seconds
         self._latest = script.begins + LONGEST
         self._heard = Heard()
         self.done: list[Done] = []
         self.refused: MoveRefused | None = None
-        """What kept a script from being played to its end."""
+        """The refusal that stopped the script before its end, if any."""
         self._stand_ins = StandIns(script.answers)
         ports = Ports(
             calendar=lent.due_dates,
@@ -139,13 +139,13 @@ class Trial:
             self.close()
             raise
 
-    # -- acts -------------------------------------------------------------------------------------------------------
+    # -- Actions --
 
     def do(self, move: Move) -> None:
-        """Do one move, and all that follows without anybody.
+        """Apply one move, and run all automatic work that follows.
 
         Raises:
-            MoveRefused: It cannot be done.
+            MoveRefused: The move cannot be applied.
         """
         if len(self.done) >= MOST_MOVES:
             raise MoveRefused(Hindrance.TOO_MANY)
@@ -158,149 +158,158 @@ class Trial:
         self.done.append(Done(at, move, step))
 
     def close(self) -> None:
-        """Forget everything."""
+        """Discard the test run and its temporary store."""
         self._play.close()
 
-    # -- how it stands ----------------------------------------------------------------------------------------------
+    # -- Current state --
 
     @property
     def now(self) -> dt.datetime:
-        """The moment at which its clock stands."""
+        """The current simulated time."""
         return self._play.now
 
     @property
     def run(self) -> Instance | None:
-        """The run; None while nothing has begun it."""
+        """The process instance, or None if it has not started yet."""
         return self._play.engine.instance(self._heard.run) if self._heard.run else None
 
     @property
     def processes(self) -> Sequence[Process]:
-        """The process, and those that it has called up to now."""
+        """The tested process and the processes that it has called so far."""
         with self.reading() as read:
-            versions = dict.fromkeys(run.definition_id for run in read.instances.find(limit=MOST_SHOWN))
+            versions = dict.fromkeys(instance.definition_id for instance in read.instances.find(limit=MOST_SHOWN))
             return [read.deployments.process(version) for version in versions]
 
     @property
     def is_over(self) -> bool:
-        """Tell whether the run has ended."""
-        run = self.run
-        return run is not None and run.state in {InstanceState.COMPLETED, InstanceState.CANCELLED}
+        """Whether the process instance has ended."""
+        instance = self.run
+        return instance is not None and instance.state in {InstanceState.COMPLETED, InstanceState.CANCELLED}
 
     @property
     def tasks(self) -> Sequence[tuple[Answer, Task]]:
-        """The open tasks, of called processes too, each behind the answer that would finish it."""
-        places: dict[str, int] = {}
-        found = []
+        """The open tasks, including those of called processes, each paired with the move that would complete it."""
+        counts: dict[str, int] = {}
+        open_tasks = []
         for task in self._play.engine.tasks(limit=MOST_SHOWN):
-            place = places.get(task.element_id, 0)
-            places[task.element_id] = place + 1
-            found.append((Answer(element_id=task.element_id, place=place), task))
-        return found
+            place = counts.get(task.element_id, 0)
+            counts[task.element_id] = place + 1
+            open_tasks.append((Answer(element_id=task.element_id, place=place), task))
+        return open_tasks
 
     @property
     def heard(self) -> Heard:
-        """What the engine has told of it."""
+        """The engine events recorded so far."""
         return self._heard
 
     @property
     def answered(self) -> Mapping[str, Mapping[str, object]]:
-        """What the system has answered by itself, by the step at which it was asked."""
+        """The results that the stubs have returned for automatic steps, by element ID."""
         return self._stand_ins.given
 
     @property
     def choices(self) -> list[tuple[str, AdHocChoice]]:
-        """What is left to choice, each behind the run in which somebody may begin it."""
+        """The available choices of optional work, each paired with the ID of its instance."""
         with self.reading() as read:
-            runs = read.instances.find(state=InstanceState.ACTIVE, limit=MOST_SHOWN)
-            found = [(run.id, choice) for run in runs for choice in read.optional_work.choices(run.id)]
-        return [(run, choice) for run, choice in found if choice.elements or choice.may_conclude]
+            instances = read.instances.find(state=InstanceState.ACTIVE, limit=MOST_SHOWN)
+            all_choices = [
+                (instance.id, choice) for instance in instances for choice in read.optional_work.choices(instance.id)
+            ]
+        return [(instance_id, choice) for instance_id, choice in all_choices if choice.elements or choice.may_conclude]
 
     @property
     def sent(self) -> list[engine.events.MessagePublished]:
-        """The messages that the process itself has sent to others, in their order."""
+        """The messages that the process itself has sent, in order."""
         from_outside = {(done.at, done.move.name) for done in self.done if isinstance(done.move, Message)}
-        return [each for each in self._heard.messages.values() if (each.at, each.name) not in from_outside]
+        return [message for message in self._heard.messages.values() if (message.at, message.name) not in from_outside]
 
     @property
     def awaited(self) -> list[Awaited]:
-        """The messages and signals that are waited for; once it goes on only those that do not begin another run."""
+        """The messages and signals being waited for. Start events count only until the instance has started."""
         with self.reading() as read:
-            found = read.messages.awaited(MOST_SHOWN)
-        return [each for each in found if each.instance_id is not None or not self._heard.run]
+            waits = read.messages.awaited(MOST_SHOWN)
+        return [wait for wait in waits if wait.instance_id is not None or not self._heard.run]
 
     @property
     def expected(self) -> list[Awaited]:
-        """Those without which it does not go on: not what a step or the whole only listens to."""
-        found = self.awaited
+        """The messages and signals that the instance needs to continue.
+
+        Events that only a boundary event or an event subprocess listens for are excluded.
+        """
+        waits = self.awaited
         with self.reading() as read:
-            return [each for each in found if each.instance_id is None or self._stands_at(read, each)]
+            return [wait for wait in waits if wait.instance_id is None or self._stands_at(read, wait)]
 
     @property
     def incidents(self) -> list[Incident]:
-        """What keeps it from going on by itself."""
+        """The incidents that stop the instance from continuing."""
         return self._play.engine.incidents(limit=MOST_SHOWN)
 
     @property
     def next_move(self) -> tuple[dt.datetime, Date | LastDay] | None:
-        """When something falls due next, and the move to it: a time limit, or the last day of a task, or its end."""
-        found: list[tuple[dt.datetime, Date | LastDay]] = []
-        if (limit := self._play.engine.earliest_due()) is not None:
-            found.append((limit, Date(until=limit)))
+        """The next time at which something is due, and the move that advances the clock to it.
+
+        That time is a timer, noon on a task's last day, or a task's deadline.
+        """
+        candidates: list[tuple[dt.datetime, Date | LastDay]] = []
+        if (timer_due := self._play.engine.earliest_due()) is not None:
+            candidates.append((timer_due, Date(until=timer_due)))
         for answer, task in self.tasks:
             if task.due_at is not None:
-                found.append((noon_of(task.due_at), LastDay(element_id=answer.element_id, place=answer.place)))
-                found.append((task.due_at, Date(until=task.due_at)))
-        return min((each for each in found if each[0] > self.now), key=lambda each: each[0], default=None)
+                candidates.append((noon_of(task.due_at), LastDay(element_id=answer.element_id, place=answer.place)))
+                candidates.append((task.due_at, Date(until=task.due_at)))
+        return min((each for each in candidates if each[0] > self.now), key=lambda each: each[0], default=None)
 
     def task(self, answer: Answer | LastDay) -> Task:
-        """Return the open task that an answer is for, with the variables that it sees.
+        """Return the open task to which a move refers, with its variables.
 
         Raises:
-            MoveRefused: It does not wait (any more).
+            MoveRefused: The task is not open.
         """
-        for known, task in self.tasks:
-            if (known.element_id, known.place) == (answer.element_id, answer.place):
+        for candidate, task in self.tasks:
+            if (candidate.element_id, candidate.place) == (answer.element_id, answer.place):
                 return self._play.engine.task(task.id)
         raise MoveRefused(Hindrance.NO_TASK)
 
     def form(self, task: Task) -> bytes | None:
-        """Return the form of a task, None where it has none."""
+        """Return the form of a task, or None if it has no form."""
         if task.form_id is None:
             return None
         with self.reading() as read:
             return read.deployments.form(task.definition_id, task.form_id)
 
     def evaluate(self, text: str, scope: Mapping[str, object]) -> object:
-        """Evaluate a FEEL expression of a form on the day of the trial; one that fails answers None."""
+        """Evaluate a form's FEEL expression at the simulated time. Return None if the evaluation fails."""
         try:
             return self._play.engine.evaluate(text, scope)
         except EngineError:
             return None
 
     def reading(self) -> AbstractContextManager[UnitOfWork]:
-        """Open a reading of its store; while it is open nothing else of the trial can be asked."""
+        """Open a read transaction on the temporary store. The test run allows no other query while it is open."""
         return self._play.engine.reading()
 
-    # -- inside -----------------------------------------------------------------------------------------------------
+    # -- Internals --
 
     @staticmethod
     def _stands_at(read: UnitOfWork, awaited: Awaited) -> bool:
-        run = read.instances.get(awaited.instance_id or "")
-        element = read.deployments.process(run.definition_id).elements[awaited.element_id]
+        """Return whether the wait belongs to an intermediate catch event or a receive task."""
+        instance = read.instances.get(awaited.instance_id or "")
+        element = read.deployments.process(instance.definition_id).elements[awaited.element_id]
         return element.kind in {ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.RECEIVE_TASK}
 
     def _start(self, process_id: str, variables: Mapping[str, object]) -> None:
         keys = [definition.key for definition in self._play.deployment.definitions]
-        if not keys:  # decisions alone
+        if not keys:  # The files contain only decision tables.
             raise MoveRefused(Hindrance.REFUSED, "no_start")
-        chosen = process_id if process_id in keys else None
+        start_process_id = process_id if process_id in keys else None
         business_key = str(variables.get("plan_key") or "") or None
         try:
-            self._play.start(variables, process_id=chosen, business_key=business_key)
+            self._play.start(variables, process_id=start_process_id, business_key=business_key)
             self._work()
         except ExpressionError as error:
             code = str(error.facts.get("reason") or error.code)
-            if code != "no_start":  # else it waits for the message or the day that begins it
+            if code != "no_start":  # With "no_start", the process waits for a message or timer to start it.
                 raise MoveRefused(Hindrance.REFUSED, code) from error
 
     def _play_on(self, moves: Sequence[Move]) -> None:
@@ -309,7 +318,7 @@ class Trial:
             self.do(move)
 
     def _act(self, move: Move) -> str:
-        """Do a move; return the name of its step, where it has one."""
+        """Apply a move, and return the name of its step or an empty string."""
         if isinstance(move, Date):
             self._wait(move.until)
             return ""
@@ -327,19 +336,19 @@ class Trial:
         if isinstance(move, Choice):
             return self._choose(move)
         task, comment = self.task(move), move.values.get("comment")
-        said = comment if isinstance(comment, str) else None
-        self._play.engine.complete(task.id, move.values, outcome=move.outcome, comment=said)
+        comment_text = comment if isinstance(comment, str) else None
+        self._play.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
         self._play.until(self.now)
         return task.name
 
     def _choose(self, move: Choice) -> str:
-        for run, choice in self.choices:
+        for instance_id, choice in self.choices:
             if choice.element_id == move.element_id and not move.chosen and choice.may_conclude:
-                self._play.engine.conclude(run, choice.id)
+                self._play.engine.conclude(instance_id, choice.id)
                 self._play.until(self.now)
                 return choice.name
             if choice.element_id == move.element_id and move.chosen in choice.elements:
-                self._play.engine.activate(run, choice.id, [move.chosen])
+                self._play.engine.activate(instance_id, choice.id, [move.chosen])
                 self._play.until(self.now)
                 return choice.elements[move.chosen]
         raise MoveRefused(Hindrance.NO_CHOICE)
@@ -356,7 +365,7 @@ class Trial:
         self._play.until(until)
 
     def _work(self) -> None:
-        """Do what a system of somebody else would do: it answers nothing, unless somebody has chosen an answer."""
+        """Complete the jobs meant for external systems. Their result is empty unless the user has chosen one."""
         while jobs := self._play.jobs:
             self._take_time()
             element_id = jobs[0].element_id or ""
@@ -368,19 +377,19 @@ class Trial:
 
 
 def noon_of(moment: dt.datetime) -> dt.datetime:
-    """Return the noon of a day: by then somebody is in time."""
+    """Return noon on the day of a moment. A task that is completed by noon on its last day is on time."""
     return moment_of(day_of(moment), dt.time(12))
 
 
 @contextmanager
-def played(lent: Lent, script: Script, *, seconds: float = SECONDS) -> Iterator[Trial]:
-    """Play a script and hand out how the run stands then; afterwards nothing is left of it.
+def played(environment: Lent, script: Script, *, seconds: float = SECONDS) -> Iterator[Trial]:
+    """Play a script and yield the resulting test run, which is discarded on exit.
 
     Raises:
-        DeploymentRejected: The check would refuse the files.
+        DeploymentRejected: The files fail the deployment check.
     """
-    trial = Trial(lent, script, seconds=seconds)
+    trial_run = Trial(environment, script, seconds=seconds)
     try:
-        yield trial
+        yield trial_run
     finally:
-        trial.close()
+        trial_run.close()

@@ -1,4 +1,4 @@
-"""Scenarios of a draft: trials with a name and the outcome that was accepted, to be played again."""
+"""Stores and replays a draft's scenarios. A scenario is a named test run with an accepted outcome."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ from workflows.simulation.test_runs.runner import SECONDS, Trial, played
 from workflows.simulation.test_runs.script import Script, read_script, written
 
 MOST_SCENARIOS: Final = 20
-"""Of one draft: all of them are played while somebody waits."""
+"""The limit for one draft. It is low, because all scenarios are replayed while a user waits."""
 LONGEST_NAME: Final = 100
 SET_ASIDE: Final = "set_aside"
-"""The line of a draft's history that names the scenarios which going back has undone."""
-_LOOKED_THROUGH: Final = 20  # what came as files may have none of its own
+"""The kind of entry in a draft's history that names the scenarios removed by a rollback."""
+_LOOKED_THROUGH: Final = 20  # A draft that was uploaded as files may have no scenarios.
 _ENTERED: Final = ("element_entered",)
 _S: Final = TrialScenario.__table__.c
 
 
 @dataclass(frozen=True, slots=True)
 class Scenario:
-    """A scenario with what it should come to, and what it came to when it was played last."""
+    """A scenario with its expected outcome and the outcome of its latest replay (`found`)."""
 
     id: int
     name: str
@@ -42,69 +42,69 @@ class Scenario:
     expected: Outcome
     found: Outcome
     played_with: str
-    """Names the files that it was played with last."""
+    """The hash of the files used in the latest replay."""
 
     @property
     def version(self) -> str:
-        """A digest of the last result, which tells whether a page still shows it."""
+        """A hash of the latest outcome, used to detect that a page shows an outdated one."""
         return hashlib.sha256(written_outcome(self.found).encode()).hexdigest()[:16]
 
     @property
     def differences(self) -> list[Difference]:
-        """In what it came to something else than was accepted."""
+        """The differences between the latest outcome and the expected one."""
         return differences(self.expected, self.found)
 
 
 def name_of_files(files: Mapping[str, bytes]) -> str:
-    """Return what names the content of files, so that a scenario need not be played with them again."""
+    """Return a hash of the files, so that a scenario need not be replayed while they are unchanged."""
     parts = (f"{name}\0{hashlib.sha256(content).hexdigest()}" for name, content in sorted(files.items()))
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
 
-def outcome_of(trial: Trial, script: Script) -> Outcome:
-    """Return what a trial came to."""
-    run = trial.run
+def outcome_of(trial_run: Trial, script: Script) -> Outcome:
+    """Return the outcome of a test run."""
+    instance = trial_run.run
     path: list[tuple[str, str]] = []
-    if run is not None:
-        with trial.reading() as read:
-            elements = read.deployments.process(run.definition_id).elements
-            entered = read.history.of_instance(run.id, kinds=_ENTERED)
-        path = [(str(line.element_id), elements[str(line.element_id)].name or "") for line in entered]
-    tasks = trial.heard.tasks.values()
+    if instance is not None:
+        with trial_run.reading() as read:
+            elements = read.deployments.process(instance.definition_id).elements
+            entries = read.history.of_instance(instance.id, kinds=_ENTERED)
+        path = [(str(entry.element_id), elements[str(entry.element_id)].name or "") for entry in entries]
+    tasks = trial_run.heard.tasks.values()
     return Outcome(
         path=tuple(path),
         dues=tuple(Due(task.element_id, task.name, day_of(task.due_at) if task.due_at else None) for task in tasks),
-        ended=day_of(run.ended_at) if run is not None and run.ended_at else None,
-        undone=len(script.moves) - len(trial.done),
+        ended=day_of(instance.ended_at) if instance is not None and instance.ended_at else None,
+        undone=len(script.moves) - len(trial_run.done),
     )
 
 
 def play_scenarios(read: UnitOfWork, draft_id: int) -> dict[int, Outcome]:
-    """Play all scenarios of a draft as it is now; return what each comes to, by its number.
+    """Replay all scenarios on the current draft, and return their outcomes by scenario ID.
 
     Raises:
-        DeploymentRejected: The check would refuse the draft.
+        DeploymentRejected: The draft fails the deployment check.
     """
     return _play(lend(read, draft_id), scenarios_of(read.session, draft_id))
 
 
 def undone_scenarios(read: UnitOfWork, definition_id: int) -> list[Scenario]:
-    """Return the scenarios that come to something else when a version is in force again, with what they come to.
+    """Return the scenarios whose outcome a rollback to this version would change, with the new outcomes.
 
     Raises:
-        DeploymentRejected: The check would refuse the version by now.
+        DeploymentRejected: The version no longer passes the deployment check.
     """
     version = read.deployments.get(definition_id)
-    drafts = _handing_on(read, version.key, back_to=version.deployment_id)
-    beside = [one for draft_id in reversed(drafts) for one in scenarios_of(read.session, draft_id)]
-    scenarios = {one.name: one for one in beside}  # of two with one name the first draft's
-    found = _play(lend_version(read, definition_id), list(scenarios.values())) if scenarios else {}
-    played_again = (dataclasses.replace(one, found=found[one.id]) for one in scenarios.values())
-    return sorted((one for one in played_again if one.differences), key=lambda one: one.name)
+    draft_ids = _handing_on(read, version.key, back_to=version.deployment_id)
+    inherited = [scenario for draft_id in reversed(draft_ids) for scenario in scenarios_of(read.session, draft_id)]
+    scenarios = {scenario.name: scenario for scenario in inherited}  # For equal names, the first draft wins.
+    outcomes = _play(lend_version(read, definition_id), list(scenarios.values())) if scenarios else {}
+    replayed = (dataclasses.replace(scenario, found=outcomes[scenario.id]) for scenario in scenarios.values())
+    return sorted((scenario for scenario in replayed if scenario.differences), key=lambda scenario: scenario.name)
 
 
 def scenarios_of(session: Session, draft_id: int) -> Sequence[Scenario]:
-    """Return the scenarios of a draft by name."""
+    """Return the scenarios of a draft, sorted by name."""
     rows = session.execute(select(TrialScenario.__table__).where(_S.draft_id == draft_id).order_by(_S.name))
     return [_scenario(row) for row in rows]
 
@@ -126,101 +126,109 @@ def save_scenario(
     by: str,
     now: dt.datetime,
 ) -> bool:
-    """Keep a trial under a name, in place of the person's own one of that name. False when there are too many.
+    """Save a test run as a scenario, replacing the person's own scenario of the same name.
+
+    Return False if the draft already has the maximum number of scenarios.
 
     Raises:
         ScenarioNameTaken: Somebody else saved or accepted the scenario of this name.
     """
     if session.scalar(select(_S.id).where(_S.draft_id == draft_id, _S.name == name, _S.saved_by != by)):
         raise ScenarioNameTaken
-    others = select(func.count()).where(_S.draft_id == draft_id, _S.name != name)
-    if (session.scalar(others) or 0) >= MOST_SCENARIOS:
+    count_others = select(func.count()).where(_S.draft_id == draft_id, _S.name != name)
+    if (session.scalar(count_others) or 0) >= MOST_SCENARIOS:
         return False
     session.execute(delete(TrialScenario).where(_S.draft_id == draft_id, _S.name == name))
-    text = written_outcome(outcome)
-    row = {"name": name, "script": written(script), "expected": text, "found": text, "played_with": files}
+    outcome_json = written_outcome(outcome)
+    row = {
+        "name": name,
+        "script": written(script),
+        "expected": outcome_json,
+        "found": outcome_json,
+        "played_with": files,
+    }
     session.execute(insert(TrialScenario).values(draft_id=draft_id, saved_by=by, saved_at=now, **row))
     return True
 
 
-def note_outcomes(session: Session, found: Mapping[int, Outcome], files: str) -> None:
-    """Keep what scenarios came to with these files."""
-    for number, outcome in found.items():
+def note_outcomes(session: Session, outcomes: Mapping[int, Outcome], files: str) -> None:
+    """Store the latest outcome of each scenario, and the hash of the files that produced it."""
+    for scenario_id, outcome in outcomes.items():
         values = {"found": written_outcome(outcome), "played_with": files}
-        session.execute(update(TrialScenario).where(_S.id == number).values(values))
+        session.execute(update(TrialScenario).where(_S.id == scenario_id).values(values))
 
 
 def accept_outcome(
-    session: Session, draft_id: int, number: int, *, by: str, now: dt.datetime, seen: str | None = None
+    session: Session, draft_id: int, scenario_id: int, *, by: str, now: dt.datetime, seen: str | None = None
 ) -> bool:
-    """Make a scenario's last result the expected one. False if that result no longer has the version `seen`."""
-    own = (_S.draft_id == draft_id, _S.id == number)
-    row = session.execute(select(TrialScenario.__table__).where(*own).with_for_update()).first()
+    """Make a scenario's latest outcome the expected one. Return False if its version is no longer `seen`."""
+    conditions = (_S.draft_id == draft_id, _S.id == scenario_id)
+    row = session.execute(select(TrialScenario.__table__).where(*conditions).with_for_update()).first()
     if row is None or seen not in {None, _scenario(row).version}:
         return False
-    session.execute(update(TrialScenario).where(*own).values(expected=_S.found, saved_by=by, saved_at=now))
+    session.execute(update(TrialScenario).where(*conditions).values(expected=_S.found, saved_by=by, saved_at=now))
     return True
 
 
-def remove_scenario(session: Session, draft_id: int, number: int) -> None:
-    """Take a scenario out of a draft."""
-    session.execute(delete(TrialScenario).where(_S.draft_id == draft_id, _S.id == number))
+def remove_scenario(session: Session, draft_id: int, scenario_id: int) -> None:
+    """Delete a scenario from a draft."""
+    session.execute(delete(TrialScenario).where(_S.draft_id == draft_id, _S.id == scenario_id))
 
 
 def take_over_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = None) -> None:
-    """Give a new draft the scenarios that the last version of its process came through.
+    """Copy the scenarios of the process's latest deployed version to a new draft.
 
     Args:
-        uow: Where.
-        draft: The new one.
-        back_to: The deployment that it puts in force again: its own scenarios come first, with the outcomes that were
-            accepted for it; the others of today are added, so that one sees what goes away with it.
+        uow: The current transaction.
+        draft: The new draft.
+        back_to: The deployment that the draft restores, if it is a rollback. That deployment's scenarios and accepted
+            outcomes take precedence. The current scenarios are added to show what the rollback would change.
     """
     for source in _handing_on(uow, draft.process_id, back_to=back_to):
         copy_scenarios(uow.session, source, draft.id)
 
 
 def set_aside(uow: UnitOfWork, draft_id: int) -> None:
-    """Take out the scenarios that came to something else, and say so in the draft's history.
+    """Remove the scenarios whose outcome has changed, and record that in the draft's history.
 
-    They stay with the version for which they were kept, and come back with it.
+    The scenarios stay with the version for which they were saved, and return if that version is restored.
     """
-    undone = [one for one in scenarios_of(uow.session, draft_id) if one.differences]
-    for scenario in undone:
+    changed = [scenario for scenario in scenarios_of(uow.session, draft_id) if scenario.differences]
+    for scenario in changed:
         remove_scenario(uow.session, draft_id, scenario.id)
-    if undone:
-        uow.drafts.remark(draft_id, SET_ASIDE, ", ".join(one.name for one in undone))
+    if changed:
+        uow.drafts.remark(draft_id, SET_ASIDE, ", ".join(scenario.name for scenario in changed))
 
 
 def _handing_on(read: UnitOfWork, process_id: str, *, back_to: int | None = None) -> list[int]:
-    """Return the drafts whose scenarios a new draft of a process takes over, the first first."""
-    own = read.drafts.approvals({back_to}).get(back_to) if back_to is not None else None
-    found = [own.draft_id] if own is not None else []
-    for before in read.drafts.find(states=(DraftState.DEPLOYED,), process_id=process_id, limit=_LOOKED_THROUGH):
-        if scenarios_of(read.session, before.id):
-            return [*found, before.id]
-        if any(event.kind == SET_ASIDE for event in read.drafts.events(before.id)):
-            break  # it has none because it went back, and those before it count no longer
-    return found
+    """Return the IDs of the drafts whose scenarios a new draft inherits, in order of precedence."""
+    approval = read.drafts.approvals({back_to}).get(back_to) if back_to is not None else None
+    draft_ids = [approval.draft_id] if approval is not None else []
+    for deployed_draft in read.drafts.find(states=(DraftState.DEPLOYED,), process_id=process_id, limit=_LOOKED_THROUGH):
+        if scenarios_of(read.session, deployed_draft.id):
+            return [*draft_ids, deployed_draft.id]
+        if any(event.kind == SET_ASIDE for event in read.drafts.events(deployed_draft.id)):
+            break  # A rollback removed this draft's scenarios, so those of older drafts no longer apply.
+    return draft_ids
 
 
-def _play(lent: Lent, scenarios: Sequence[Scenario]) -> dict[int, Outcome]:
-    until = time.monotonic() + SECONDS
-    found: dict[int, Outcome] = {}
+def _play(environment: Lent, scenarios: Sequence[Scenario]) -> dict[int, Outcome]:
+    timeout_at = time.monotonic() + SECONDS
+    outcomes: dict[int, Outcome] = {}
     for scenario in scenarios:
-        with played(lent, scenario.script, seconds=until - time.monotonic()) as trial:
-            found[scenario.id] = outcome_of(trial, scenario.script)
-    return found
+        with played(environment, scenario.script, seconds=timeout_at - time.monotonic()) as trial_run:
+            outcomes[scenario.id] = outcome_of(trial_run, scenario.script)
+    return outcomes
 
 
 def copy_scenarios(session: Session, source: int, target: int) -> None:
-    """Give a new draft the scenarios of another one, except those whose names it has."""
-    names = [column.name for column in TrialScenario.__table__.columns if column.name not in {"id", "draft_id"}]
-    rows = session.execute(select(*(_S[name] for name in names)).where(_S.draft_id == source)).mappings().all()
-    known = set(session.scalars(select(_S.name).where(_S.draft_id == target)))
-    new = [{**row, "draft_id": target} for row in rows if row["name"] not in known]
-    if new := new[: MOST_SCENARIOS - len(known)]:
-        session.execute(insert(TrialScenario), new)
+    """Copy a draft's scenarios to another draft, except those whose name the target already has."""
+    column_names = [column.name for column in TrialScenario.__table__.columns if column.name not in {"id", "draft_id"}]
+    rows = session.execute(select(*(_S[name] for name in column_names)).where(_S.draft_id == source)).mappings().all()
+    existing_names = set(session.scalars(select(_S.name).where(_S.draft_id == target)))
+    new_rows = [{**row, "draft_id": target} for row in rows if row["name"] not in existing_names]
+    if new_rows := new_rows[: MOST_SCENARIOS - len(existing_names)]:
+        session.execute(insert(TrialScenario), new_rows)
 
 
 def _scenario(row: Row[Any]) -> Scenario:

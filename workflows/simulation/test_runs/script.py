@@ -1,4 +1,7 @@
-"""What somebody did in a trial, as data: played again on the same files and calendar it comes to the same."""
+"""Records a user's actions in a test run as a script of moves.
+
+Replaying a script with the same files and calendar gives the same result.
+"""
 
 from __future__ import annotations
 
@@ -13,18 +16,18 @@ from engine import read_variables, write_variables
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Answer:
-    """Somebody finishes a task."""
+    """A move that completes a task."""
 
     element_id: str
     place: int = 0
-    """Which of the open tasks of its step: 0 for the one that came first."""
+    """The task's index among the open tasks of its step, where 0 is the oldest."""
     values: Mapping[str, object] = field(default_factory=dict)
     outcome: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Message:
-    """A message or signal arrives from elsewhere."""
+    """A move that delivers a message or signal from outside the process."""
 
     name: str
     key: str = ""
@@ -34,14 +37,14 @@ class Message:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Date:
-    """Time goes on to a moment; what falls due on the way happens at its own moment."""
+    """A move that advances the clock. Work that becomes due in between runs at its own due time."""
 
     until: dt.datetime
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LastDay:
-    """Time goes on to the last day of a task, whichever day that is by then."""
+    """A move that advances the clock to a task's last day, which is calculated anew on each replay."""
 
     element_id: str
     place: int = 0
@@ -49,9 +52,9 @@ class LastDay:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Choice:
-    """Somebody begins a step that is left to choice, in the part of the process that holds it.
+    """A move that starts the optional step `chosen` in the ad hoc subprocess `element_id`.
 
-    Without a step they say that this part is done.
+    If `chosen` is empty, the move completes the subprocess.
     """
 
     element_id: str
@@ -71,37 +74,37 @@ _NAMES: Final = {kind: name for name, kind in _KINDS.items()}
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Script:
-    """A trial from its beginning: when it begins, with which data, and what was done since."""
+    """A whole test run: its start time, its initial variables and the moves made since."""
 
     begins: dt.datetime
     variables: Mapping[str, object] = field(default_factory=dict)
     moves: tuple[Move, ...] = ()
     answers: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
-    """What the system answers at a step, where somebody has chosen it."""
+    """The results that the user has chosen for automatic steps, by element ID."""
 
     def then(self, *moves: Move) -> Script:
         """Return the script with more moves."""
         return dataclasses.replace(self, moves=(*self.moves, *moves))
 
     def upto(self, count: int) -> Script:
-        """Return the script with its first moves only."""
+        """Return a copy of the script with only its first `count` moves."""
         return dataclasses.replace(self, moves=self.moves[: max(0, count)])
 
 
 def written(script: Script) -> str:
-    """Return a script as it is stored; values keep their types."""
+    """Serialise a script for storage, preserving the types of its values."""
     moves = [{"do": _NAMES[type(move)], **_fields(move)} for move in script.moves]
-    kept = {"begins": script.begins, "variables": script.variables, "moves": moves, "answers": script.answers}
-    return write_variables(kept).decode()
+    fields = {"begins": script.begins, "variables": script.variables, "moves": moves, "answers": script.answers}
+    return write_variables(fields).decode()
 
 
 def read_script(stored: str) -> Script:
-    """Return a stored script."""
-    found: dict[str, Any] = read_variables(stored)
-    moves = tuple(_KINDS[move.pop("do")](**move) for move in found["moves"])
-    answers = found.get("answers", {})  # scripts of before have none
-    return Script(begins=found["begins"], variables=found["variables"], moves=moves, answers=answers)
+    """Parse a stored script."""
+    fields: dict[str, Any] = read_variables(stored)
+    moves = tuple(_KINDS[move.pop("do")](**move) for move in fields["moves"])
+    answers = fields.get("answers", {})  # Older scripts have no answers.
+    return Script(begins=fields["begins"], variables=fields["variables"], moves=moves, answers=answers)
 
 
 def _fields(move: Move) -> dict[str, object]:
-    return {each.name: getattr(move, each.name) for each in dataclasses.fields(move)}
+    return {move_field.name: getattr(move, move_field.name) for move_field in dataclasses.fields(move)}

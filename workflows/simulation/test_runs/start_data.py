@@ -1,4 +1,4 @@
-"""The data with which processes of planning begin: for one unit, in one cycle."""
+"""Builds the initial variables for a test run of a planning process, for one unit in one cycle."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ NO_CYCLE: Final = "TRIAL"
 
 
 def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict[str, object]:
-    """Return what the processes of planning are given when they begin.
+    """Return the variables with which the planning processes start.
 
     Args:
-        session: Of the installation.
+        session: A session of the installation's database.
         unit: A province, a cluster, a region or the nation.
-        cycle: The code of a cycle, whose calendar counts; empty for none.
-        day: On which it begins.
+        cycle: The code of the cycle whose calendar applies, or an empty string for none.
+        day: The date on which the test run starts.
     """
-    found = find_cycle(session, cycle) if cycle else None
-    code, home = found.code if found else NO_CYCLE, cluster_of(unit)
+    stored_cycle = find_cycle(session, cycle) if cycle else None
+    code, cluster = stored_cycle.code if stored_cycle else NO_CYCLE, cluster_of(unit)
     is_cluster = unit in clusters()
-    kind = found.kind if found else str(CycleKind.NEW_PLAN)
+    kind = stored_cycle.kind if stored_cycle else str(CycleKind.NEW_PLAN)
     agencies = select(Unit.code).where(Unit.parent == unit, Unit.kind == UnitKind.AGENCY)
     days_off = read_calendar(session, areas_of(session, unit)).days_off
     return {
@@ -41,10 +41,10 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "unit_name": _name_of(unit),
         "cycle": code,
         "kind": kind,
-        "fiscal_year": found.fiscal_year if found else None,
+        "fiscal_year": stored_cycle.fiscal_year if stored_cycle else None,
         "calendar": proposed_calendar(NATION, kind, "", today=day, days_off=days_off, notice_days=USUAL_NOTICE_DAYS),
         "plan_key": plan_key(code, unit),
-        "cluster_key": plan_key(code, home) if home and not is_cluster else None,
+        "cluster_key": plan_key(code, cluster) if cluster and not is_cluster else None,
         "level": str(Level.CLUSTER if is_cluster else Level.PROVINCE),
         "convener": group("cluster_head" if is_cluster else "governor", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),

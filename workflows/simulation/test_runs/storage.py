@@ -1,4 +1,4 @@
-"""The trial that a person has in hand, kept as its script: whichever process answers next plays it again."""
+"""Stores each person's current test run as a script, which any web process can replay on the next request."""
 
 from __future__ import annotations
 
@@ -21,48 +21,48 @@ _INSERT: Final[dict[str, Any]] = {"sqlite": sqlite.insert, "postgresql": postgre
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """A trial as it was read."""
+    """A test run as it was read from the database."""
 
     id: int
     draft_id: int
     script: Script
     revision: int
-    """Of the draft, when the trial was begun."""
+    """The draft's revision when the test run started."""
     stored: str
-    """The script as it stands in the database: whoever changes it says so that it is the same still."""
+    """The script's stored text. An update succeeds only if the database still has this text."""
 
     @property
     def mark(self) -> str:
-        """What a page sends along, so that an old one changes nothing."""
+        """A hash of the script that forms send back, so that an outdated page cannot change the test run."""
         return hashlib.sha256(self.stored.encode()).hexdigest()[:16]
 
 
 def find_trial(session: Session, draft_id: int, person_id: str) -> Kept | None:
-    """Return the trial of a draft that a person has in hand, None where there is none."""
-    found = session.execute(
+    """Return a person's current test run of a draft, or None if there is none."""
+    row = session.execute(
         select(_T.id, _T.script, _T.revision).where(_T.draft_id == draft_id, _T.person_id == person_id)
     ).first()
-    return Kept(found.id, draft_id, read_script(found.script), found.revision, found.script) if found else None
+    return Kept(row.id, draft_id, read_script(row.script), row.revision, row.script) if row else None
 
 
 def begin_trial(
     session: Session, draft_id: int, person_id: str, script: Script, *, revision: int, now: dt.datetime
 ) -> None:
-    """Begin a trial; it takes the place of the one that the person had in hand."""
+    """Start a test run, replacing the person's previous test run of the draft."""
     values = {"revision": revision, "script": written(script), "changed_at": now}
     statement = _INSERT[session.connection().dialect.name](TrialRun)
     statement = statement.values(draft_id=draft_id, person_id=person_id, **values)
     session.execute(statement.on_conflict_do_update(index_elements=["draft_id", "person_id"], set_=values))
 
 
-def change_trial(session: Session, kept: Kept, after: Script, *, now: dt.datetime) -> bool:
-    """Keep what was done in a trial; False when it has changed in another window, or has grown too long."""
-    text = written(after)
+def change_trial(session: Session, trial_run: Kept, new_script: Script, *, now: dt.datetime) -> bool:
+    """Store a new script. Return False if it is too long, or if the test run changed in another window."""
+    text = written(new_script)
     if len(text) > LONGEST_SCRIPT:
         return False
     statement = (
         update(TrialRun)
-        .where(_T.id == kept.id, _T.script == kept.stored)
+        .where(_T.id == trial_run.id, _T.script == trial_run.stored)
         .values(script=text, changed_at=now)
         .returning(_T.id)
     )

@@ -1,4 +1,7 @@
-"""What the system answers in a trial, where no plan and no cycle exist: small examples shaped like the real ones."""
+"""Stubs for the service tasks of a test run, in which no plan or cycle exists.
+
+Each stub returns a small sample result with the same structure as the real one.
+"""
 
 from __future__ import annotations
 
@@ -27,33 +30,33 @@ MESSAGES: Final[Mapping[str, Mapping[str, object]]] = {
     "review-outcome": {"review": _REVIEW},
     "cluster-input": {"projects": "โครงการตัวอย่าง", "summary": "สรุปตัวอย่าง"},
 }
-"""What the messages between the shipped processes bring."""
+"""Sample payloads of the messages that the shipped processes exchange."""
 
 
 class StandIns:
-    """The work of one trial; nothing outside of it hears of any."""
+    """The task handlers of one test run. They have no effect outside it."""
 
     def __init__(self, chosen: Mapping[str, Mapping[str, object]] | None = None) -> None:
-        """Args: `chosen` are the answers that somebody wants at some steps, instead of the examples."""
+        """Create the handlers. `chosen` holds the results that the user wants instead of the samples, by step."""
         self._chosen = chosen or {}
         self._cut_off: dt.datetime | None = None
         self.given: dict[str, Mapping[str, object]] = {}
-        """What was answered last at each step."""
+        """The latest result of each step, by element ID."""
 
     def table(self) -> dict[str, TaskHandler]:
-        """Return a handler for every type of work that the product does."""
+        """Return a handler for every built-in job type."""
         return {
-            **{work: self._handler(answers) for work, answers in _ANSWERS.items()},
+            **{job_type: self._handler(stub) for job_type, stub in _ANSWERS.items()},
             "cluster.read_cut_off": lambda context: self.answer(context.element_id, self._read_cut_off(context)),
         }
 
     def answer(self, element_id: str, example: Mapping[str, object]) -> Mapping[str, object]:
-        """Return what is answered at a step: what somebody has chosen, else the example."""
+        """Record and return a step's result, which is the user's choice or else the sample."""
         self.given[element_id] = self._chosen.get(element_id, example)
         return self.given[element_id]
 
-    def _handler(self, answers: Answers) -> TaskHandler:
-        return lambda context: self.answer(context.element_id, answers(context.variables))
+    def _handler(self, stub: Answers) -> TaskHandler:
+        return lambda context: self.answer(context.element_id, stub(context.variables))
 
     def _read_cut_off(self, context: HandlerContext) -> Mapping[str, object]:
         self._cut_off = self._cut_off or context.now + _COLLECTS
@@ -64,8 +67,9 @@ def _nothing(_variables: Variables) -> Mapping[str, object]:
     return {}
 
 
-def _always(**found: object) -> Answers:
-    return lambda _variables: found
+def _always(**result: object) -> Answers:
+    """Return a stub that always gives the same result."""
+    return lambda _variables: result
 
 
 def _opened(variables: Variables) -> Mapping[str, object]:
@@ -109,8 +113,8 @@ def _formed(variables: Variables) -> Mapping[str, object]:
 
 def _outcomes(variables: Variables) -> Mapping[str, object]:
     plan = _plan(variables)
-    told = {"plan_key": plan["plan_key"], "unit": plan["unit"], "review": _REVIEW}
-    return {"told": [told], "forwarded": [plan], "settled": [{"plan_key": plan["plan_key"]}], "again": []}
+    notification = {"plan_key": plan["plan_key"], "unit": plan["unit"], "review": _REVIEW}
+    return {"told": [notification], "forwarded": [plan], "settled": [{"plan_key": plan["plan_key"]}], "again": []}
 
 
 _OPINION: Final = {"id": 1, "speaker": "ภาคประชาสังคม", "on_what": "ร่างแผน", "text": "ความเห็นตัวอย่าง"}
@@ -122,7 +126,7 @@ _ANSWERS: Final[Mapping[str, Answers]] = {
     "cycle.apply_reissue": _always(calendar=[]),
     "cycle.close": _nothing,
     "action.open": _action_opened,
-    "action.ask_agencies": lambda known: {"agencies": [] if known.get("asks_agencies") is False else [_AGENCY]},
+    "action.ask_agencies": lambda variables: {"agencies": [] if variables.get("asks_agencies") is False else [_AGENCY]},
     "plan.open": _opened,
     "plan.ask_agencies": _always(agencies=[_AGENCY]),
     "plan.keep_return": _nothing,

@@ -1,4 +1,4 @@
-"""The rows of authority.csv: each term as it was entered, then each later change of one."""
+"""Builds the rows of authority.csv: each term of office as it was entered, and then each later change."""
 
 from __future__ import annotations
 
@@ -19,21 +19,52 @@ from workflows.plans.signing.authority_evidence import how_given, second_of
 
 OF_PEOPLE: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
 COLUMNS: Final = (
-    "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by", "ended_by",
-    "end_approved_by", "change", "from_before", "until_before", "from_now", "until_now", "signs_as", "operator",
-    "changed_as", "follows", "given",
-)  # fmt: skip
+    "capacity",
+    "person",
+    "kind",
+    "number",
+    "dated",
+    "from",
+    "until",
+    "entered",
+    "asked_by",
+    "approved_by",
+    "ended_by",
+    "end_approved_by",
+    "change",
+    "from_before",
+    "until_before",
+    "from_now",
+    "until_now",
+    "signs_as",
+    "operator",
+    "changed_as",
+    "follows",
+    "given",
+)
 _AT_ONCE: Final = 500
 
 
-def authority_rows(session: Session, acting: set[str]) -> Iterator[dict[str, str]]:
-    """Yield the rows; of what the system has entered only that of who is `acting`, or that was changed."""
+def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, str]]:
+    """Yield the rows of all acting orders, appointments and changes.
+
+    An appointment that the system entered is included only if its holder is in `actor_ids` or has a changed term.
+    """
     changes = select(Correction).where(is_change())
-    told = acting | {one or "" for one in session.scalars(changes.with_only_columns(Correction.person_id).distinct())}
+    relevant_people = actor_ids | {
+        person_id or "" for person_id in session.scalars(changes.with_only_columns(Correction.person_id).distinct())
+    }
     for orders in session.scalars(select(ActingOrder).order_by(ActingOrder.id)).partitions(_AT_ONCE):
         yield from _entries(session, orders)
-    for page in session.scalars(select(Holding).order_by(Holding.id)).partitions(_AT_ONCE):
-        yield from _entries(session, [one for one in page if one.recorded_by != SYSTEM.id or one.person_id in told])
+    for appointments in session.scalars(select(Holding).order_by(Holding.id)).partitions(_AT_ONCE):
+        yield from _entries(
+            session,
+            [
+                appointment
+                for appointment in appointments
+                if appointment.recorded_by != SYSTEM.id or appointment.person_id in relevant_people
+            ],
+        )
     for records in session.scalars(changes.order_by(Correction.id)).partitions(_AT_ONCE):
         yield from _changes(session, records)
 
@@ -50,31 +81,31 @@ def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[s
     history, operators = TermHistory(session, {one.person_id or "" for one in records}), operators_of(session, records)
     changes, writers = [history.change(record) for record in records], changers_of(session, records)
     capacities, causes = capacities_of_changers(session, changes), causes_of(session, changes)
-    for record, one, writer, capacity in zip(records, changes, writers, capacities, strict=True):
-        if isinstance(one.term, Absence):
-            continue  # its orders have rows
-        follows = capacity_of(causes[one.cause]) if one.cause is not None else ""
-        row = {"change": str(one.how), "changed_as": capacity, "follows": follows}
+    for record, change, writer, capacity in zip(records, changes, writers, capacities, strict=True):
+        if isinstance(change.term, Absence):
+            continue  # The acting orders of an absence have their own rows.
+        follows = capacity_of(causes[change.cause]) if change.cause is not None else ""
+        row = {"change": str(change.how), "changed_as": capacity, "follows": follows}
         row |= _written(record, writer, operators)
-        if one.term is not None and one.before is not None and one.after is not None:
-            yield row | _what(one.term) | _days(one.after) | _days(one.before, "_before")
+        if change.term is not None and change.before is not None and change.after is not None:
+            yield row | _what(change.term) | _days(change.after) | _days(change.before, "_before")
         else:
-            edge = "from" if record.what == "valid_from" else "until"
+            column = "from" if record.what == "valid_from" else "until"
             yield row | {
-                edge: (record.after or "").replace(" ", "T"),
-                f"{edge}_before": record.before.replace(" ", "T"),
+                column: (record.after or "").replace(" ", "T"),
+                f"{column}_before": record.before.replace(" ", "T"),
             }
 
 
 def _what(term: Holding | ActingOrder) -> dict[str, str]:
     if isinstance(term, Holding):
         return {"capacity": capacity_of(term), "kind": "appointment"}
-    paper = {"number": term.number, "dated": str(term.dated or "")}
+    order_columns = {"number": term.number, "dated": str(term.dated or "")}
     return {
         "capacity": capacity_of(term),
         "kind": term.kind,
         "signs_as": signing_kind(term.kind, term.position),
-        **paper,
+        **order_columns,
     }
 
 
@@ -85,6 +116,7 @@ def _days(days: Days, suffix: str = "") -> dict[str, str]:
 def _written(
     row: Holding | ActingOrder | Correction, writer: tuple[str, str], operators: Mapping[dt.datetime, str]
 ) -> dict[str, str]:
+    """Return the columns that say who entered a record and when. `writer` is the requester and the approver."""
     operator = operators.get(row.recorded_at, "") if row.recorded_by == SYSTEM.id else ""
     return {
         "person": row.person_id or "",

@@ -1,4 +1,4 @@
-"""Brings anchors out of reach of whoever could change the database: into a folder, by mail; after their transaction."""
+"""Copies committed anchors to a folder and emails them, so that a change to the database cannot affect them."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ from workflows.core.jobs.runner import Runner
 
 log = logging.getLogger("web.audit.anchors.delivery")
 
-_CLAIM: Final = dt.timedelta(hours=1)  # for the next anchor: a mail server may look at it for long
+_CLAIM: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
 _PAUSE: Final = dt.timedelta(minutes=5)  # after a failure
 _AT_ONCE: Final = 20
 _FOLDER: Final = "folder"
-_ALL_MAILBOXES: Final = "mail"  # before each had its own
+_ALL_MAILBOXES: Final = "mail"  # the channel that all mailboxes shared in earlier releases
 Deliver = Callable[[SignedAnchor], object]
 
 
 class Deliveries(Runner):
-    """Called after every beat of a worker; sends in a thread of its own what has not been sent yet."""
+    """Sends undelivered anchors in a background thread. The worker calls it after every poll."""
 
     failure_event = "anchor_not_sent"
 
@@ -52,7 +52,7 @@ class Deliveries(Runner):
             self._start(self.send)
 
     def send(self) -> int:
-        """Send all that has not been sent; return how many anchors left."""
+        """Send all undelivered anchors on every channel, and return the number of deliveries."""
         return sum(self._send_by(channel, deliver) for channel, deliver in self._channels.items())
 
     def _send_by(self, channel: str, deliver: Deliver) -> int:
@@ -69,65 +69,73 @@ class Deliveries(Runner):
         except OSError as error:
             log.warning("anchor_not_sent", extra={"channel": channel, "kind": type(error).__name__})
             self._rest(channel)
-        except Exception as error:  # whatever it is, the worker goes on, and tries again
+        except Exception as error:  # The worker must survive any error and retry later.
             log.warning("anchor_not_sent", extra={"channel": channel}, exc_info=error)
         return sent
 
     def _rest(self, channel: str) -> None:
-        """Let everybody wait a while after a failure."""
+        """Keep all workers from using a channel for a while after a failure."""
         with self._engine.unit_of_work() as uow:
             _write(uow.session, channel, claimed_until=uow.now + _PAUSE)
 
     def _claim(self, channel: str) -> list[SignedAnchor] | None:
-        """Take the next anchors for a while; None when there are none, or another worker sends them."""
+        """Claim a channel and return its next anchors, or None if there are none or another worker has the claim."""
         with self._engine.reading() as read:
-            known = read.session.get(AnchorDelivery, channel)
-            if known is not None and known.delivered >= latest_number(read.session):
+            delivery = read.session.get(AnchorDelivery, channel)
+            if delivery is not None and delivery.delivered >= latest_number(read.session):
                 return None
         with self._engine.unit_of_work() as uow:
-            known = uow.session.get(AnchorDelivery, channel)
-            if known is None:
-                # A folder gets all of them; a mailbox is not flooded with those of years.
-                begun = 0 if channel == _FOLDER else max(0, latest_number(uow.session) - 1)
-                if channel != _FOLDER and (before := uow.session.get(AnchorDelivery, _ALL_MAILBOXES)) is not None:
-                    begun = before.delivered
-                uow.session.add(AnchorDelivery(channel=channel, delivered=begun))
+            delivery = uow.session.get(AnchorDelivery, channel)
+            if delivery is None:
+                # A new folder gets all anchors. A new mailbox starts at the latest, so that it is not flooded.
+                start_after = 0 if channel == _FOLDER else max(0, latest_number(uow.session) - 1)
+                if (
+                    channel != _FOLDER
+                    and (legacy_delivery := uow.session.get(AnchorDelivery, _ALL_MAILBOXES)) is not None
+                ):
+                    start_after = legacy_delivery.delivered
+                uow.session.add(AnchorDelivery(channel=channel, delivered=start_after))
                 uow.session.flush()
-            mine = uow.session.execute(
+            claim_result = uow.session.execute(
                 update(AnchorDelivery)
                 .where(
                     AnchorDelivery.channel == channel,
                     or_(
                         AnchorDelivery.claimed_until.is_(None),
                         AnchorDelivery.claimed_until < uow.now,
-                        AnchorDelivery.claimed_until > uow.now + _CLAIM,  # of before the clock was set back
+                        AnchorDelivery.claimed_until > uow.now + _CLAIM,  # The clock was set back.
                     ),
                 )
                 .values(claimed_until=uow.now + _CLAIM)
             )
-            if mine.rowcount != 1:  # type: ignore[attr-defined]  # of an UPDATE there is one
+            if claim_result.rowcount != 1:  # type: ignore[attr-defined]  # of an UPDATE there is one
                 return None
-            after = uow.session.scalars(select(AnchorDelivery.delivered).where(AnchorDelivery.channel == channel)).one()
-            found = uow.anchors.find(after=after, limit=_AT_ONCE)
-        if not found:
-            self._note(channel, after, last=True)
+            last_delivered = uow.session.scalars(
+                select(AnchorDelivery.delivered).where(AnchorDelivery.channel == channel)
+            ).one()
+            anchors = uow.anchors.find(after=last_delivered, limit=_AT_ONCE)
+        if not anchors:
+            self._note(channel, last_delivered, last=True)
             return None
-        return found
+        return anchors
 
     def _note(self, channel: str, sequence: int, *, last: bool) -> None:
-        """Remember what has left; after the last one others may send."""
+        """Record a delivered anchor. Release the claim after the last one, and otherwise renew it."""
         with self._engine.unit_of_work() as uow:
             _write(uow.session, channel, delivered=sequence, claimed_until=None if last else uow.now + _CLAIM)
 
 
 def channels_of(settings: Settings) -> list[str]:
-    """Return the ways in which anchors leave here: one into a folder, one to each mailbox."""
+    """Return the configured delivery channels: one for the folder and one for each mailbox."""
     folder = [] if settings.audit_export_dir is None else [_FOLDER]
     return folder + [_channel_of(mailbox) for mailbox in settings.audit_mail_to]
 
 
 def _channel_of(mailbox: str) -> str:
-    """Return the channel of a mailbox, which is refused or slow by itself; its address does not stand in the table."""
+    """Return the name of a mailbox's channel, hashed so that the table stores no email address.
+
+    Each mailbox has its own channel, because it can fail or be slow independently of the others.
+    """
     return f"mail:{hashlib.sha256(mailbox.encode()).hexdigest()[:12]}"
 
 
@@ -136,24 +144,24 @@ def _write(session: Session, channel: str, **values: object) -> None:
 
 
 def write_anchor(folder: Path, signed: SignedAnchor) -> Path:
-    """Write an anchor into a folder, whole or not at all; what is there already is the same."""
+    """Write an anchor to a folder atomically. An existing file is kept, because it has the same content."""
     folder.mkdir(parents=True, exist_ok=True)
     path = folder / file_name(signed)
     if not path.exists():
-        partial = path.with_name(f".{path.name}.{os.getpid()}.partial")
+        temporary_path = path.with_name(f".{path.name}.{os.getpid()}.partial")
         try:
-            with partial.open("wb") as file:
+            with temporary_path.open("wb") as file:
                 file.write(signed.text)
                 file.flush()
                 os.fsync(file.fileno())
-            partial.rename(path)
+            temporary_path.rename(path)
         finally:
-            partial.unlink(missing_ok=True)
+            temporary_path.unlink(missing_ok=True)
     return path
 
 
 def mail_anchor(settings: Settings, mailbox: str, signed: SignedAnchor) -> None:
-    """Send an anchor to a mailbox as a file; its number and hash stand in the message too, for whoever prints it."""
+    """Email an anchor as an attachment. The text repeats its number and hash, so that a printout has them."""
     anchor = signed.anchor
     send(
         settings.mail_server,

@@ -1,4 +1,4 @@
-"""Writes what an outsider needs to verify the history without us: its lines, the key, and how it is done."""
+"""Exports the audit log, the public keys and instructions, so that an outsider can verify the log independently."""
 
 from __future__ import annotations
 
@@ -112,40 +112,40 @@ For more detail and a program that performs the verification, see docs/audit.md 
 
 
 def write_guide(folder: Path, keys: Sequence[PublicKey]) -> None:
-    """Write how to verify, and the public keys."""
+    """Write the verification instructions and the public keys to a folder."""
     (folder / "HOW-TO-VERIFY.txt").write_text(_GUIDE, "ascii")
     for key in keys:
         (folder / f"{key.id}.pub").write_bytes(key.pem)
 
 
-def write_history(engine: ProcessEngine, path: Path, tell: Callable[[int, int], None]) -> int:
-    """Write all lines of the history as they were hashed, in one state, and beside them the names of its people.
+def write_history(engine: ProcessEngine, path: Path, report_progress: Callable[[int, int], None]) -> int:
+    """Export a snapshot of the audit log exactly as it was hashed, and return the number of entries.
 
-    Only the owner may read either. Returns how many lines.
+    people.csv and authority.csv are written to the same folder. Only their owner can read the three files.
     """
     with engine.reading() as read:
-        known = {person.encode() for person in read.session.scalars(select(Person.id))}
-    with _Naming(io.FileIO(_private(path), "w"), known) as file:
-        lines = engine.export_history(file, tell)
-    named = {person.decode() for person in file.named}
-    named |= _write_authority(engine, _private(path.with_name(AUTHORITY)), named)
-    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(named))
-    return lines
+        person_ids = {person.encode() for person in read.session.scalars(select(Person.id))}
+    with _Naming(io.FileIO(_private(path), "w"), person_ids) as file:
+        entry_count = engine.export_history(file, report_progress)
+    mentioned_ids = {person.decode() for person in file.named}
+    mentioned_ids |= _write_authority(engine, _private(path.with_name(AUTHORITY)), mentioned_ids)
+    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(mentioned_ids))
+    return entry_count
 
 
-def _write_authority(engine: ProcessEngine, path: Path, acting: set[str]) -> set[str]:
-    """Write by what people could act; returns whom that names."""
-    named: set[str] = set()
+def _write_authority(engine: ProcessEngine, path: Path, actor_ids: set[str]) -> set[str]:
+    """Write authority.csv, and return the IDs of the people that it mentions."""
+    mentioned_ids: set[str] = set()
     with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
         file.writelines(csv_lines([COLUMNS]))
-        for row in authority_rows(read.session, acting):
+        for row in authority_rows(read.session, actor_ids):
             file.writelines(csv_lines([[row.get(column) for column in COLUMNS]]))
-            named |= {row.get(column, "") for column in OF_PEOPLE}
-    return named
+            mentioned_ids |= {row.get(column, "") for column in OF_PEOPLE}
+    return mentioned_ids
 
 
 class _Naming(io.BufferedWriter):
-    """A file that notes which of some ids stand as texts in the lines of JSON that are written to it."""
+    """A file writer that collects in `named` the person IDs that occur as strings in the written JSON lines."""
 
     def __init__(self, raw: io.FileIO, known: set[bytes]) -> None:
         super().__init__(raw)
@@ -162,8 +162,10 @@ def _write_people(engine: ProcessEngine, path: Path, people: Sequence[str]) -> N
     with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
         file.writelines(csv_lines([("id", "name", "until")]))
         for start in range(0, len(people), _AT_ONCE):
-            for person, one in sorted(called(read.session, people[start : start + _AT_ONCE]).items()):
-                file.writelines(csv_lines((person, name, until) for until, name in (*one.earlier, (None, one.name))))
+            for person, names in sorted(called(read.session, people[start : start + _AT_ONCE]).items()):
+                file.writelines(
+                    csv_lines((person, name, until) for until, name in (*names.earlier, (None, names.name)))
+                )
 
 
 def _private(path: Path) -> Path:

@@ -1,4 +1,4 @@
-"""What the database tells of its anchors, for the duty and the doctor."""
+"""Queries the state of the anchors, for the anchoring job and the `doctor` command."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ _NEW = text("SELECT id FROM bpm_process_instance WHERE NOT anchored LIMIT 1")
 
 def latest_anchor_at(session: Session) -> dt.datetime | None:
     """Return when the last anchor was made."""
-    found: dt.datetime | None = session.execute(_LATEST).scalar()
-    return found
+    anchored_at: dt.datetime | None = session.execute(_LATEST).scalar()
+    return anchored_at
 
 
 def latest_number(session: Session) -> int:
-    """Return the number of the last anchor, 0 before there is one."""
+    """Return the sequence number of the latest anchor, or 0 if there is none."""
     return int(session.execute(_NUMBER).scalar() or 0)
 
 
 def is_anything_new(session: Session) -> bool:
-    """Tell whether any chain has changed since it was anchored last."""
+    """Return whether any hash chain has changed since it was last anchored."""
     return session.execute(_NEW).first() is not None
 
 

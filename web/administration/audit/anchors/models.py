@@ -1,4 +1,4 @@
-"""How far the anchors have been delivered (web_anchor_delivery)."""
+"""The table web_anchor_delivery, which records the last anchor delivered on each channel."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 
 class AnchorDelivery(Base):
-    """One way in which anchors leave; `claimed_until` keeps a second worker from doing the same."""
+    """The progress of one delivery channel. `claimed_until` keeps two workers from sending at the same time."""
 
     __tablename__ = "web_anchor_delivery"
 
     channel: Mapped[str] = mapped_column(String(20), primary_key=True)
-    delivered: Mapped[int] = mapped_column(BIG)  # the number of the last anchor that has left
+    delivered: Mapped[int] = mapped_column(BIG)  # the sequence number of the last delivered anchor
     claimed_until: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())

@@ -1,4 +1,4 @@
-"""The duty of making anchors: every worker may do it, one does."""
+"""The scheduled job that creates anchors. Every worker can run it, but only one creates each anchor."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ log = logging.getLogger("web.audit.anchors.worker")
 
 
 class Anchoring:
-    """Anchors the chains that have changed, so many minutes after the last anchor at the earliest."""
+    """Anchors the hash chains that have changed, waiting at least `every` after the previous anchor."""
 
     def __init__(self, key: SigningKey, *, every: dt.timedelta) -> None:
         self._key = key
         self._every = every
 
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return the moment of the next anchor; None when there is nothing to anchor."""
+        """Return when the next anchor is due, or None if there is nothing to anchor."""
         if not is_anything_new(session):
             return None
         latest = latest_anchor_at(session)
         return dt.datetime.min.replace(tzinfo=dt.UTC) if latest is None else latest + self._every
 
     def run(self, uow: UnitOfWork) -> int:
-        """Make one anchor; another one follows at once where there are more chains than one holds."""
+        """Create an anchor if one is due, or several if the changed chains do not fit into one."""
         due = self.earliest(uow.session)
         if due is None or due > uow.now:
             return 0

@@ -1,4 +1,4 @@
-"""Plays a committee meeting with invented seats."""
+"""Simulates a committee meeting with invented seats."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def plan_today(uow: UnitOfWork, unit: str) -> Meeting:
 
 
 def _plan(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
-    """Plan a meeting with one free item, and set up the committee if it has no seats."""
+    """Plan a meeting with one free-text agenda item, and set up the committee if the unit has none."""
     if uow.session.get(Committee, unit) is None:
         save_committee(uow, unit, [(title, "") for title in SEATS], Rules())
     schedule = meetings.Schedule(day, dt.time(9, 30), "ห้องประชุมศาลากลางจังหวัด (สมมติ)", reason)
@@ -64,17 +64,21 @@ def hold_meeting(
     with engine.unit_of_work(secretary) as uow:
         meeting = plan_today(uow, unit)
         meeting_id = meeting.id
-        keys = [one.key for one in waiting(uow, unit) if one.task and one.task.id in answers]
+        keys = [
+            pending_item.key
+            for pending_item in waiting(uow, unit)
+            if pending_item.task and pending_item.task.id in answers
+        ]
         if len(keys) != len(answers):
             raise NotWaiting
         agenda.add_waiting(uow, meeting_id, keys)
         meetings.call(uow, meeting_id)
-        record_attendance(uow, meeting_id, Attendance([one.seat for one in meeting.members], {3: "ผู้แทน (สมมติ)"}))
-        matters = matters_of(uow, meeting)
-    for item_id, matter in matters.items():
+        record_attendance(uow, meeting_id, Attendance([member.seat for member in meeting.members], {3: "ผู้แทน (สมมติ)"}))
+        agenda_items = matters_of(uow, meeting)
+    for item_id, agenda_item in agenda_items.items():
         pause()
         with engine.unit_of_work(secretary) as uow:
-            resolve(uow, meeting_id, item_id, answers[matter.task.id] if matter.task else {"outcome": "note"})
+            resolve(uow, meeting_id, item_id, answers[agenda_item.task.id] if agenda_item.task else {"outcome": "note"})
     pause()
     with engine.unit_of_work(secretary) as uow:
         meetings.close(uow, meeting_id, dt.time(12))
@@ -96,4 +100,4 @@ def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> N
     """Give the demo a meeting in three weeks on everything that waits for a unit's committee."""
     with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
         day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 15)
-        agenda.add_waiting(uow, _plan(uow, unit, day).id, [one.key for one in waiting(uow, unit)])
+        agenda.add_waiting(uow, _plan(uow, unit, day).id, [pending_item.key for pending_item in waiting(uow, unit)])

@@ -27,8 +27,8 @@ def add_partnership(engine: ProcessEngine, unit: str, planner: Actor = SYSTEM, a
     with engine.unit_of_work(planner) as uow:
         proof = Proof(day_of(uow.now), _SOURCE)
         partnership = commands.create(uow, unit, _terms(uow, unit, about), proof)
-        for commitment, part in zip(partnership.commitments, (200_000_00, None), strict=True):
-            deliveries.deliver(uow, partnership.id, commitment.id, proof, part)
+        for commitment, amount in zip(partnership.commitments, (200_000_00, None), strict=True):
+            deliveries.deliver(uow, partnership.id, commitment.id, proof, amount)
         return partnership.id
 
 
@@ -48,15 +48,16 @@ def sign(engine: ProcessEngine, partnership_id: int, planner: Actor) -> None:
 def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor) -> None:
     """Record today's delivery of all that remains, and close the agreement."""
     with engine.unit_of_work(planner) as uow:
-        for one in uow.session.get_one(Partnership, partnership_id).commitments:
-            if one.is_open:
-                deliveries.deliver(uow, partnership_id, one.id, Proof(day_of(uow.now), _SOURCE))
+        for commitment in uow.session.get_one(Partnership, partnership_id).commitments:
+            if commitment.is_open:
+                deliveries.deliver(uow, partnership_id, commitment.id, Proof(day_of(uow.now), _SOURCE))
     with engine.unit_of_work(planner) as uow:
         commands.close(uow, partnership_id, f"ภาคีส่งมอบครบตามข้อตกลง ({_SOURCE})")
 
 
 def _terms(uow: UnitOfWork, unit: str, about: str) -> Terms:
-    about = about or next((uid for uid, one in targets_of(uow.session, unit).items() if not one.is_issue), "")
+    """Return invented terms for the project with the uid `about`, by default the unit's first project."""
+    about = about or next((uid for uid, target in targets_of(uow.session, unit).items() if not target.is_issue), "")
     due = read_calendar(uow.session, areas_or_nation(unit)).days_off.next_working(day_of(uow.now) + dt.timedelta(60))
     pledges = [
         Pledge("บริษัท ร่วมพัฒนาสมมติ จำกัด", "สมทบค่าวัสดุและอุปกรณ์", 500_000_00, due, about=about, sector="business"),

@@ -10,8 +10,13 @@ from workflows.participation.stakeholders.classification import district_names
 from workflows.participation.stakeholders.commands import find_or_add
 
 _NAMES: Final = (
-    "เครือข่ายสตรีทอผ้า", "ชมรมผู้สูงอายุ", "สมาคมคนพิการ", "กลุ่มเกษตรกรอินทรีย์", "เครือข่ายป่าชุมชน", "สมาคมธุรกิจท่องเที่ยว",
-)  # fmt: skip
+    "เครือข่ายสตรีทอผ้า",
+    "ชมรมผู้สูงอายุ",
+    "สมาคมคนพิการ",
+    "กลุ่มเกษตรกรอินทรีย์",
+    "เครือข่ายป่าชุมชน",
+    "สมาคมธุรกิจท่องเที่ยว",
+)
 
 
 def add_stakeholders(engine: ProcessEngine, province: str, planner: Actor = SYSTEM) -> None:

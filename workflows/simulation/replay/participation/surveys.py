@@ -31,15 +31,15 @@ def add_survey(engine: ProcessEngine, unit: str, replies: int = 240) -> int:
 
 def invented_replies(survey: Survey, count: int, seed: str) -> Iterator[NewReply]:
     """Yield the same random replies for the same seed."""
-    dice = random.Random(seed)  # noqa: S311 (sample data)
+    rng = random.Random(seed)  # noqa: S311 (sample data)
     questions, districts = survey.questions, list(districts_of(survey.unit))
     for number in range(count):
-        answers = {one.key: _answer(one, dice) for one in questions}
-        yield NewReply(f"{seed}-{number}", answers, dice.choice(districts), dice.choice(list(Sector)).value)
+        answers = {question.key: _answer(question, rng) for question in questions}
+        yield NewReply(f"{seed}-{number}", answers, rng.choice(districts), rng.choice(list(Sector)).value)
 
 
-def _answer(question: Question, dice: random.Random) -> Answer:
+def _answer(question: Question, rng: random.Random) -> Answer:
     if question.kind is QuestionKind.TEXT:
-        return Answer(text=dice.choice(_WISHES))
+        return Answer(text=rng.choice(_WISHES))
     draws = range(4 if question.kind is QuestionKind.MULTIPLE else 1)
-    return Answer(tuple({int(dice.triangular(1, len(question.options) + 1, 3.5)) for _draw in draws}))
+    return Answer(tuple({int(rng.triangular(1, len(question.options) + 1, 3.5)) for _draw in draws}))
