@@ -32,13 +32,13 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
     targets = {key: undo_command(stored).target_key(session, stored) for key, stored in by_target.items()}
     return [
         AppliedImport(
-            one.id,
-            one.kind,
-            targets[one.kind, one.scope],
-            one.name,
-            one.state,
-            one.person_id,
-            one.applied_at or one.changed_at,
+            id=stored.id,
+            kind=stored.kind,
+            target=targets[stored.kind, stored.scope],
+            name=stored.name,
+            state=stored.state,
+            by=stored.person_id,
+            at=stored.applied_at or stored.changed_at,
         )
-        for one in imports
+        for stored in imports
     ]

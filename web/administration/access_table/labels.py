@@ -96,7 +96,8 @@ def standings() -> dict[str, str]:
 
 def who_words(standings: Collection[str]) -> str:
     """Describe a set of user categories, using group names with exceptions where possible."""
-    remaining, labels = set(standings), []
+    remaining = set(standings)
+    labels = []
     group_name = next((name for members, name in _GROUPS if members == remaining), None)
     if group_name is not None:
         return str(group_name)

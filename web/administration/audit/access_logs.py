@@ -66,10 +66,14 @@ def _readings(read: Reading, criteria: Asked, before: str, limit: int) -> list[F
         query = query.where(FileRead.id < cursor[0])
     rows = read.session.execute(query.order_by(FileRead.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {file_read.person_id for file_read, _key in rows})
-    titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one, _key in rows}}
-    plans = composition().panels.subjects(read, sorted({key for _one, key in rows}))
-    holding = editions_holding(read.session, {one.document_id for one, _key in rows})
-    editions = {file: [_("Edition %(number)s", number=", ".join(map(str, all_)))] for file, all_ in holding.items()}
+    capacities = {file_read.capacity for file_read, _key in rows}
+    titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in capacities}
+    plans = composition().panels.subjects(read, sorted({key for _file_read, key in rows}))
+    numbers_by_file = editions_holding(read.session, {file_read.document_id for file_read, _key in rows})
+    editions = {
+        file: [_("Edition %(number)s", number=", ".join(map(str, numbers)))]
+        for file, numbers in numbers_by_file.items()
+    }
     return [
         Found(
             place=str(file_read.id),

@@ -99,7 +99,8 @@ def account_entries(
         if place:
             moment = moment_at(place[0])
             query = query.where(time_column < moment if rank > place[1] else time_column <= moment)
-            query = query.where(or_(time_column < moment, ServiceAccount.id < place[2])) if rank == place[1] else query
+            if rank == place[1]:
+                query = query.where(or_(time_column < moment, ServiceAccount.id < place[2]))
         rows = read.session.execute(query.order_by(time_column.desc(), ServiceAccount.id.desc()).limit(limit)).all()
         names = directory().names_then(read.session, {person for row in rows for person in row[2:] if person})
         for account, at, author, *approvers in rows:
@@ -129,9 +130,11 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
     def load_page(table: type[Row], at: QueryableAttribute[Any], *conditions: ColumnElement[bool]) -> Sequence[Row]:
         query = select(table).where(*conditions, *criteria.days(at))
         if cursor:
-            moment, rank = moment_at(cursor[0]), _TABLES.index(table)
+            moment = moment_at(cursor[0])
+            rank = _TABLES.index(table)
             query = query.where(at < moment if rank > cursor[1] else at <= moment)
-            query = query.where(or_(at < moment, table.id < cursor[2])) if rank == cursor[1] else query
+            if rank == cursor[1]:
+                query = query.where(or_(at < moment, table.id < cursor[2]))
         return read.session.scalars(query.order_by(at.desc(), table.id.desc()).limit(limit)).all()
 
     terms: list[Holding | ActingOrder] = []
@@ -146,10 +149,9 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
     requests = load_page(
         ChangeRequest, ChangeRequest.answered_at, _DONE, ChangeRequest.act.in_(actions), *request_conditions
     )
-    theirs = (
-        [or_(Absence.person_id == criteria.person, Absence.substitute_id == criteria.person)] if criteria.person else []
-    )
-    absences = load_page(Absence, Absence.recorded_at, *theirs) if criteria.act in {"", "absence"} else []
+    involves_person = or_(Absence.person_id == criteria.person, Absence.substitute_id == criteria.person)
+    absence_conditions = [involves_person] if criteria.person else []
+    absences = load_page(Absence, Absence.recorded_at, *absence_conditions) if criteria.act in {"", "absence"} else []
     change_conditions = _changing(criteria.person)
     records = (
         load_page(Correction, Correction.recorded_at, is_change(), *change_conditions)
@@ -210,13 +212,15 @@ def _place(
 
 
 def _terms(read: Reading, terms: Sequence[Holding | ActingOrder], history: TermHistory) -> Iterator[Found]:
-    authors, enders = authors_of(read.session, terms), enders_of(read.session, terms)
+    authors = authors_of(read.session, terms)
+    enders = enders_of(read.session, terms)
     people = {term.person_id for term in terms}.union(*authors, *enders)
     names = directory().names_then(read.session, people)
     titles = directory().group_titles(read.session, {term.position for term in terms})
     operators = operators_of(read.session, terms)
     for term, author, ender in zip(terms, authors, enders, strict=True):
-        at, is_order = term.recorded_at, isinstance(term, ActingOrder)
+        at = term.recorded_at
+        is_order = isinstance(term, ActingOrder)
         facts = [*_order(term), *_entered(term, history.entered(term))]
         yield Found(
             place=_place(term, at),
@@ -254,8 +258,10 @@ def _ended(names: NamesThen, ender: tuple[str, str], at: dt.datetime | None, rea
 
 def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
     records = [change.record for change in changes]
-    writers, operators = changers_of(read.session, records), operators_of(read.session, records)
-    capacities, causes = capacities_of_changers(read.session, changes), causes_of(read.session, changes)
+    writers = changers_of(read.session, records)
+    operators = operators_of(read.session, records)
+    capacities = capacities_of_changers(read.session, changes)
+    causes = causes_of(read.session, changes)
     capacity_titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in set(capacities)}
     other_people = {days.substitute for change in changes for days in (change.before, change.after) if days}
     other_people |= {appointment.person_id for appointment in causes.values()}
@@ -267,10 +273,14 @@ def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
         read.session, positions | {appointment.position for appointment in causes.values()}
     )
     for change, writer, capacity in zip(changes, writers, capacities, strict=True):
-        at, person, term = change.record.recorded_at, change.record.person_id or "", change.term
-        term_label, proof = str(_KINDS["absence"]) if term else "", ""
+        at = change.record.recorded_at
+        person = change.record.person_id or ""
+        term = change.term
+        term_label = str(_KINDS["absence"]) if term else ""
+        proof = ""
         if isinstance(term, Holding | ActingOrder):
-            term_label, proof = titles[term.position], capacity_of(term)
+            term_label = titles[term.position]
+            proof = capacity_of(term)
         facts = [*_order(term), _before_and_after(change, names)]
         if title := capacity_titles[capacity]:
             facts.append(_("Done or asked for as: %(position)s", position=title))
@@ -291,10 +301,13 @@ def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
 
 
 def _before_and_after(change: TermChange, names: NamesThen) -> str:
-    record, before, after = change.record, change.before, change.after
+    record = change.record
+    before = change.before
+    after = change.after
     if before is None or after is None:
         (correction,) = as_corrected([record])
-        return f"{_('From') if correction.what == 'valid_from' else _('Up to and including')}: {correction.before} → {correction.after}"
+        label = _("From") if correction.what == "valid_from" else _("Up to and including")
+        return f"{label}: {correction.before} → {correction.after}"
     if change.how is How.SUBSTITUTE:
         return " → ".join(names.shown(days.substitute, record.recorded_at) for days in (before, after))
     return f"{_days(before)} → {_days(after)}"
@@ -314,7 +327,8 @@ def _absences(read: Reading, absences: Sequence[Absence], history: TermHistory) 
     }
     for absence, entered in zip(absences, original_days, strict=True):
         at = absence.recorded_at
-        substitute_name, order = _name(names, entered.substitute, at), orders_for_heads.get(absence.id)
+        substitute_name = _name(names, entered.substitute, at)
+        order = orders_for_heads.get(absence.id)
         substitute = (
             f"{substitute_name} {order_in_words(order)}" if order else _("Substitute: %(who)s", who=substitute_name)
         )
@@ -339,7 +353,8 @@ def _others(read: Reading, requests: Sequence[ChangeRequest]) -> Iterator[Found]
         read.session, {person_id or "" for request in requests for person_id in (request.asked_by, request.answered_by)}
     )
     for request in requests:
-        at, (summary, *details) = request.answered_at or request.asked_at, request.says.split("\n")
+        at = request.answered_at or request.asked_at
+        summary, *details = request.says.split("\n")
         actor_label = names.both(request.asked_by, request.answered_by or "", at)
         yield Found(
             place=_place(request, at),

@@ -30,13 +30,15 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
         if criteria.person:
             query = query.where(table.recorded_by == criteria.person)
         if cursor := numbers_in(before, 3):
-            moment, rank = moment_at(cursor[0]), _TABLES.index(table)
+            moment = moment_at(cursor[0])
+            rank = _TABLES.index(table)
             query = query.where(table.recorded_at < moment if rank > cursor[1] else table.recorded_at <= moment)
             if rank == cursor[1]:
                 query = query.where((table.recorded_at < moment) | (table.id < cursor[2]))
         return list(read.session.scalars(query.order_by(table.recorded_at.desc(), table.id.desc()).limit(limit)))
 
-    rows: list[Batch | MeasureChange] = [*load_page(Batch, *([Batch.channel == criteria.act] if criteria.act else []))]
+    batch_conditions = [Batch.channel == criteria.act] if criteria.act else []
+    rows: list[Batch | MeasureChange] = [*load_page(Batch, *batch_conditions)]
     if criteria.act in {"", _EDIT}:
         rows += load_page(MeasureChange)
     rows = sorted(rows, key=_place, reverse=True)[:limit]
@@ -57,14 +59,14 @@ def _place(row: Batch | MeasureChange) -> tuple[int, int, int]:
 
 def _entry(read: Reading, row: Batch | MeasureChange, author: str) -> Found:
     if isinstance(row, Batch):
-        action, note, facts = (
-            row.channel,
-            row.note,
-            [detail for detail in (row.source, row.file_name, row.url) if detail],
-        )
+        action = row.channel
+        note = row.note
+        facts = [detail for detail in (row.source, row.file_name, row.url) if detail]
         measure = read.session.get_one(Measure, _first_measure_id(read, row))
     else:
-        action, note, facts = _EDIT, "", [change_text(read, row)]
+        action = _EDIT
+        note = ""
+        facts = [change_text(read, row)]
         measure = read.session.get_one(Measure, row.measure_id)
     return Found(
         place="-".join(map(str, _place(row))),

@@ -27,7 +27,8 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
         query = query.where(Release.id < cursor[0])
     rows = read.session.scalars(query.order_by(Release.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {release.recorded_by for release in rows})
-    titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one in rows}}
+    capacities = {release.capacity for release in rows}
+    titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in capacities}
     return [
         Found(
             place=str(release.id),

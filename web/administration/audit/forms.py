@@ -50,23 +50,29 @@ class Asked:
 
     def plans(self) -> Select[int, str, str]:
         """Return a query for the ID, key and cycle code of the matching plans."""
-        found = select(Document.id, Document.plan_key, Cycle.code).join(Cycle, Cycle.id == Document.cycle_id)
-        found = found.where(Document.unit == self.unit) if self.unit else found
-        return found.where(Cycle.code == self.cycle) if self.cycle else found
+        query = select(Document.id, Document.plan_key, Cycle.code).join(Cycle, Cycle.id == Document.cycle_id)
+        if self.unit:
+            query = query.where(Document.unit == self.unit)
+        if self.cycle:
+            query = query.where(Cycle.code == self.cycle)
+        return query
 
     def days(self, at: QueryableAttribute[dt.datetime]) -> list[ColumnElement[bool]]:
         """Return the SQL conditions that limit a time column to the chosen dates."""
-        return [*([at >= self.since] if self.since else []), *([at < self.until] if self.until else [])]
+        conditions: list[ColumnElement[bool]] = []
+        if self.since:
+            conditions.append(at >= self.since)
+        if self.until:
+            conditions.append(at < self.until)
+        return conditions
 
 
 def search_form(
     read: Reading, typed: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, of_plans: bool
 ) -> tuple[BoundForm, Asked]:
     """Return the submitted form and its search criteria. The criteria apply only if the form has no errors."""
-    last_day_range = {
-        "earliest": ["=first", years_away(-60)],
-        "latest": years_away(1),
-    }  # the end of this fiscal year may be meant
+    # The last day may be in the future, such as the end of this fiscal year.
+    last_day_range = {"earliest": ["=first", years_away(-60)], "latest": years_away(1)}
     fields = [
         *(_plan_fields(read) if of_plans else ()),
         person_field("person", _("Person"), required=False),
@@ -75,7 +81,8 @@ def search_form(
         date_field("last", _("To date"), required=False, within=last_day_range),
     ]
     form = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
-    first, last = day(form.values, "first"), day(form.values, "last")
+    first = day(form.values, "first")
+    last = day(form.values, "last")
     return form, Asked(
         unit=text(form.values, "unit"),
         cycle=text(form.values, "cycle"),

@@ -84,10 +84,8 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
         entries_by_version[instances[entry.instance_id].definition_id].append(entry)
     descriptions: dict[tuple[str, int], RunLine] = {}
     for version, version_entries in entries_by_version.items():
-        names, field_labels = (
-            element_names(read.deployments.process(version)),
-            words_in(read.deployments.bundle(version)),
-        )
+        names = element_names(read.deployments.process(version))
+        field_labels = words_in(read.deployments.bundle(version))
         version_descriptions = run_history(
             read,
             version_entries,
@@ -109,7 +107,8 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
     levels = {row.plan_key: row.level for row in read.session.execute(plans)}
     results = []
     for entry, key in zip(entries, keys, strict=True):
-        description, subject = descriptions[entry.instance_id, entry.seq], subjects.get(key)
+        description = descriptions[entry.instance_id, entry.seq]
+        subject = subjects.get(key)
         location = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
         results.append(
             Found(

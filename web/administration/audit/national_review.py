@@ -65,13 +65,14 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
     received_messages = _messages(read, page, "message_received") if skips else []
 
     def missing_files(skip: LeftOutView) -> list[str]:
-        came = (
-            mapping(mapping(one.details.get("variables")).get("submission"))
-            for one in received_messages
-            if one.at >= skip.at
-        )
-        names = next((one.get("missing") for one in came if one and one.get("edition") == editions.get(skip.at)), None)
-        return [str(name) for name in names] if isinstance(names, list) else []
+        for message in received_messages:
+            if message.at < skip.at:
+                continue
+            submission = mapping(mapping(message.details.get("variables")).get("submission"))
+            if submission and submission.get("edition") == editions.get(skip.at):
+                names = submission.get("missing")
+                return [str(name) for name in names] if isinstance(names, list) else []
+        return []
 
     return [
         Unsigned(skip, editions.get(skip.at), missing_files(skip))
@@ -125,11 +126,10 @@ def last_acceptance(page: PlanPage) -> Acceptance | None:
     ]
     decisions = [decision for decision in decisions if decision.outcome != Outcome.SKIPPED and not decision.is_receipt]
     approval = next((decision for decision in reversed(decisions) if decision.consents), None)
-    return (
-        Acceptance(approval, signature_before(page, approval), None if decisions[-1] is approval else decisions[-1])
-        if approval
-        else None
-    )
+    if not approval:
+        return None
+    later_decision = None if decisions[-1] is approval else decisions[-1]
+    return Acceptance(approval, signature_before(page, approval), later_decision)
 
 
 def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:
@@ -156,8 +156,9 @@ def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIn
         Step.cycle_id == document.cycle_id,
         Step.element_id == "close_intake",
         or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED),
-        *([Step.done_at < passed_at] if passed_at is not None else []),
     )
+    if passed_at is not None:
+        closings = closings.where(Step.done_at < passed_at)
     closed_at = read.session.scalar(closings.order_by(Step.done_at.desc()).limit(1))
     return MissedIntake(closed_at, submitted_at) if closed_at is not None else None
 

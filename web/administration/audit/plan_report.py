@@ -91,7 +91,8 @@ def report(cycle: str, unit: str) -> str:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         kept_at = case((PlanFile.edition_id.is_(None), PlanFile.uploaded_at)).label("kept_at")
         group_columns = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256, PlanFile.role, kept_at)
-        first, last = func.min(FileRead.at).label("first"), func.max(FileRead.at).label("last")
+        first = func.min(FileRead.at).label("first")
+        last = func.max(FileRead.at).label("last")
         query = select(*group_columns, func.count().label("times"), first, last).where(
             FileRead.document_id == document.id
         )
@@ -112,7 +113,8 @@ def report(cycle: str, unit: str) -> str:
         sections = course_of(read, view.page)
         event_actors = {event.actor for section in sections for event in section.followed if event.actor}
         unsigned = unsigned_submissions(read, view.page)
-        comparison, unresolved = compare(read, document, view.page), sent_unresolved(view.page)
+        comparison = compare(read, document, view.page)
+        unresolved = sent_unresolved(view.page)
         invitations = [step for step in view.page.steps if step.element_id == INVITING and step.outcome == Outcome.SIGN]
         decisions = [
             decision

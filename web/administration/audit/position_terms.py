@@ -21,8 +21,11 @@ def capacity_of(term: Holding | ActingOrder) -> str:
 
 def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, Holding]:
     """Return the appointments that automatically caused any of these changes, by ID."""
-    numbers = {one.cause for one in changes} - {None}
-    return {one.id: one for one in session.scalars(select(Holding).where(Holding.id.in_(numbers)))} if numbers else {}
+    cause_ids = {change.cause for change in changes} - {None}
+    if not cause_ids:
+        return {}
+    appointments = session.scalars(select(Holding).where(Holding.id.in_(cause_ids)))
+    return {appointment.id: appointment for appointment in appointments}
 
 
 def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:

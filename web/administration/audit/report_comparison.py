@@ -64,16 +64,26 @@ def unfounded_decisions(
         entry.at for entry in manual_changes for step in rows(entry.details.get("steps")) if step.get("act") in _LEAD_ON
     }
     unmatched = [entry for entry in done if entry.element_id not in (INVITING, _UNCHANGED)]
-    for one in (one for one in page.decisions if _needs_a_task(one) and one.paper_id is None):
-        own = [
-            entry for entry in unmatched if one.body in (_role(entry.capacity), roles.get(text(entry.details, "task")))
+    for decision in page.decisions:
+        if not _needs_a_task(decision) or decision.paper_id is not None:
+            continue
+        body_entries = [
+            entry
+            for entry in unmatched
+            if decision.body in (_role(entry.capacity), roles.get(text(entry.details, "task")))
         ]
-        with_it = [entry for entry in own if (entry.at, entry.actor) == (one.at, one.actor)]
-        before = [entry for entry in own if entry.at <= one.at and _said(entry, document.plan_key) == one.outcome]
-        if acts := with_it or ([] if one.at in repair_times else before):
-            unmatched.remove(acts[-1])
+        matches = [entry for entry in body_entries if (entry.at, entry.actor) == (decision.at, decision.actor)]
+        earlier = [
+            entry
+            for entry in body_entries
+            if entry.at <= decision.at and _said(entry, document.plan_key) == decision.outcome
+        ]
+        if not matches and decision.at not in repair_times:
+            matches = earlier
+        if matches:
+            unmatched.remove(matches[-1])
         else:
-            yield one
+            yield decision
 
 
 def unfounded_on_paper(
@@ -100,7 +110,8 @@ def unsigned_letters(document: Document, page: PlanPage, done: Sequence[HistoryE
     signed = (entry for entry in done if entry.details.get("outcome") != Outcome.RETURN)
     numbers = {text(mapping(entry.details.get("variables")), "document_number") for entry in signed}
     letters = [consultation.letter_number for consultation in page.consultations]
-    letters += [document.submission_number or ""] if document.state == DocumentState.UNCHANGED else []
+    if document.state == DocumentState.UNCHANGED:
+        letters.append(document.submission_number or "")
     return [number for number in letters if number and number not in numbers]
 
 
@@ -166,7 +177,8 @@ class Compared:
 
 def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
-    key, cycle = document.plan_key, page.summary.cycle
+    key = document.plan_key
+    cycle = page.summary.cycle
     candidates = lines_of(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
     decided = [entry for entry in candidates if entry.details.get("plan") == key]
     by_id = {decision_id: entry for entry in decided if isinstance(decision_id := entry.details.get("decision"), int)}
@@ -262,13 +274,8 @@ def _decisions(
             decision.capacity,
             decision.is_replaced,
         ]
-        if [
-            *logged,
-            entry.details.get("word", decision.word),
-            entry.actor,
-            entry.capacity,
-            decision.id in replaced,
-        ] != reported:
+        logged += [entry.details.get("word", decision.word), entry.actor, entry.capacity, decision.id in replaced]
+        if logged != reported:
             message = _(
                 "The report and the history differ in outcome, edition or recorder. "
                 "Report: %(report)s. History: %(history)s.",
@@ -304,7 +311,9 @@ def _skips(
 
     Return the differences, and the logged skips that are too old to be in the report's list.
     """
-    proved, differing, earlier = list[LeftOutView](), list[str](), list[str]()
+    proved: list[LeftOutView] = []
+    differing: list[str] = []
+    earlier: list[str] = []
     for entry, result in repairs:
         for step in rows(entry.details.get("steps")):
             matches = [skip for skip in printed if _is_same(skip, entry, step)]
@@ -320,10 +329,8 @@ def _skips(
             elif not matches and (ends_a_task or step.get("act") == RepairAct.LEAVE_OUT):
                 differing.append(_only_in_history(description))
     unproved = (skip for skip in printed if skip not in proved)
-    return [
-        *differing,
-        *(_only_printed(f"{_('Skipped')}: {skip.name} · {date_time(skip.at)}") for skip in unproved),
-    ], earlier
+    differing += [_only_printed(f"{_('Skipped')}: {skip.name} · {date_time(skip.at)}") for skip in unproved]
+    return differing, earlier
 
 
 def _is_same(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
@@ -361,11 +368,16 @@ def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
 
 def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
     """Yield a message for each signature whose plan-level files differ between the report and the audit log."""
-    for entry in (one for one in decided if one.details.get("outcome") == Outcome.SIGN):
-        signed, kept = signed_at(page, None, entry.at), rows(entry.details.get("kept"))
-        there = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
-        gone = {text(file, "sha256") for file in kept if SUPERSEDED_BY in file}  # older lines do not say it
-        if there != sorted(text(file, "sha256") for file in kept) or gone - {one.sha256 for one in signed.superseded}:
+    for entry in decided:
+        if entry.details.get("outcome") != Outcome.SIGN:
+            continue
+        signed = signed_at(page, None, entry.at)
+        logged_files = rows(entry.details.get("kept"))
+        reported_hashes = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
+        logged_hashes = sorted(text(file, "sha256") for file in logged_files)
+        # Older entries do not record which files were superseded.
+        logged_superseded = {text(file, "sha256") for file in logged_files if SUPERSEDED_BY in file}
+        if reported_hashes != logged_hashes or logged_superseded - {file.sha256 for file in signed.superseded}:
             yield _("The signature of %(when)s lists different files from the history.", when=date_time(entry.at))
 
 
@@ -394,10 +406,10 @@ def _letters(completions: Sequence[HistoryEntry], papers: Mapping[str, int]) -> 
         ):
             paper_id = papers.get(text(entry.details, "task"))
             yield Letter(
-                text(variables, "document_number"),
-                day(variables, "document_date"),
-                entry.at,
-                entry.actor,
-                entry.capacity,
-                paper_id,
+                number=text(variables, "document_number"),
+                dated=day(variables, "document_date"),
+                at=entry.at,
+                actor=entry.actor,
+                capacity=entry.capacity,
+                paper_id=paper_id,
             )

@@ -241,8 +241,6 @@ def shortcut_to(page: PlanPage, edition: int | None, done: Sequence[HistoryEntry
     is_declared = all(
         (correction.at, correction.actor, correction.element_id) in declarations for correction in corrections
     )
-    return (
-        Shortcut(resolution, corrections)
-        if corrections and corrections[-1].edition == edition and is_declared
-        else None
-    )
+    if corrections and corrections[-1].edition == edition and is_declared:
+        return Shortcut(resolution, corrections)
+    return None

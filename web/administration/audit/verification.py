@@ -131,7 +131,8 @@ class Verifier(QueueRunner[VerifyAudit]):
             exported_count = series.count
             series.add(self._own_after(last_exported))
             report = self._engine.verify_audit(progress.report, anchors=series)
-            last_at, covered = series.last_at, series.covered
+            last_at = series.last_at
+            covered = series.covered
         return Result(
             chains=report.instances,
             lines=report.entries,
@@ -151,7 +152,8 @@ class Verifier(QueueRunner[VerifyAudit]):
 
     def _add_outside(self, series: AnchorSeries) -> int:
         """Add the anchors in the export folder, if it is readable, and return their highest number or 0."""
-        folder, last = self._settings.audit_export_dir, 0
+        folder = self._settings.audit_export_dir
+        last = 0
         if folder is None or not any(os.access(path, os.R_OK) for path in folder.glob("anchor-*.txt")):
             return last
 

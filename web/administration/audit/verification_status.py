@@ -32,11 +32,13 @@ class Proof:
 
 def proof_of(read: Reading) -> Proof:
     """Return the current verification status."""
-    check, export = (verification.latest(read.session, kind) for kind in (verification.CHECK, verification.EXPORT))
+    check = verification.latest(read.session, verification.CHECK)
+    export = verification.latest(read.session, verification.EXPORT)
     result = verification.result_of(check) if check is not None else None
     keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
     subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
-    latest, verified_until = latest_anchor_at(read.session), result.anchored_at if result is not None else None
+    latest = latest_anchor_at(read.session)
+    verified_until = result.anchored_at if result is not None else None
     return Proof(
         check=check,
         running=verification.running_check(read.session, read.now),

@@ -92,7 +92,8 @@ def authority() -> ResponseReturnValue:
 @requires_role(AUDITOR)
 def search() -> ResponseReturnValue:
     """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
-    return _search(next((one for one in REGISTERS if one.endpoint == request.form.get("register")), HISTORIES))
+    matching = (register for register in REGISTERS if register.endpoint == request.form.get("register"))
+    return _search(next(matching, HISTORIES))
 
 
 def _search(register: Register) -> ResponseReturnValue:

@@ -68,7 +68,8 @@ class SubmitValues(Submission):
             )
         )
         # An entry may name the series of the whole area or leave it out.
-        default_series_ids, source = set(session.scalars(default_series_query)), source_key(self.source)
+        default_series_ids = set(session.scalars(default_series_query))
+        source = source_key(self.source)
         return [
             (source, entry.measure_id, None if entry.series_id in default_series_ids else entry.series_id, entry.period)
             for entry in self.entries
@@ -98,12 +99,12 @@ class SubmitValues(Submission):
 
     def preview(self, uow: UnitOfWork) -> Changes:
         """Return the changes that recording the entries would make now. No permission is checked."""
-        origin, measure_ids = (
-            Origin(channel=Channel.API, source=self.source),
-            {entry.measure_id for entry in self.entries},
+        origin = Origin(channel=Channel.API, source=self.source)
+        measure_ids = {entry.measure_id for entry in self.entries}
+        catalogue, observations = self._observations(uow.session)
+        return recording.preview(
+            uow.session, catalogue, observations, origin, actor=uow.actor, now=uow.now, requested=measure_ids
         )
-        observed = self._observations(uow.session)
-        return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measure_ids)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:

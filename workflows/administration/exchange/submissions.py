@@ -114,17 +114,15 @@ def corrected_entries(session: Session, request: ApprovalRequest) -> list[int]:
     approved_query = select(ApprovalRequest).filter_by(
         state=RequestState.APPROVED, unit=request.unit, kind=request.kind
     )
-    corrected_keys = {
-        key
-        for one in session.scalars(approved_query.where(ApprovalRequest.id > request.id))
-        for key in _keys(session, one)
-    }
+    later_requests = session.scalars(approved_query.where(ApprovalRequest.id > request.id))
+    corrected_keys = {key for later_request in later_requests for key in _keys(session, later_request)}
     return [index for index, key in enumerate(_keys(session, request)) if key in corrected_keys]
 
 
 def _close_corrected(uow: UnitOfWork, confirmed: ApprovalRequest) -> None:
     """Close the earlier drafts that have nothing left to record."""
-    session, recorded_keys = uow.session, set(_keys(uow.session, confirmed))
+    session = uow.session
+    recorded_keys = set(_keys(uow.session, confirmed))
     waiting = select(ApprovalRequest).filter_by(state=RequestState.WAITING, unit=confirmed.unit, kind=confirmed.kind)
     for earlier_request in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
         keys = _keys(session, earlier_request)

@@ -65,8 +65,10 @@ def task_refusal(
     """
     if tenant == NATION:
         return ""
-    candidates = [*({one} for one in groups), *(Directory().groups_of(session, Actor(one), at) for one in people)]
-    refusal = next(filter(None, (positions_refusal(session, tenant, one) for one in candidates)), "")
+    candidates: list[Collection[str]] = [{group} for group in groups]
+    candidates += [Directory().groups_of(session, Actor(person_id), at) for person_id in people]
+    refusals = (positions_refusal(session, tenant, positions) for positions in candidates)
+    refusal = next(filter(None, refusals), "")
     account_id = account_id_of(starter)
     account = session.get(ServiceAccount, account_id) if refusal and account_id else None
     return "" if account and account.unit == NATION else refusal
@@ -119,9 +121,11 @@ class ServiceAuthority(Authority):
             return
         self.check(session, act, actor, at, None)
         positions = set(task.candidate_groups)
-        for person in filter(None, () if positions else (task.assignee, *task.candidate_users)):
-            positions |= self.positions(session, Actor(person), at)
-        roles, units = ({split_group(one)[part] for one in positions} for part in (0, 1))
+        if not positions:
+            for person in filter(None, (task.assignee, *task.candidate_users)):
+                positions |= self.positions(session, Actor(person), at)
+        roles = {split_group(position)[0] for position in positions}
+        units = {split_group(position)[1] for position in positions}
         if roles & _DECIDING_ROLES:
             raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
         caller = caller_of(session, actor, at)
@@ -138,7 +142,8 @@ class ServiceAuthority(Authority):
 
     def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
         """Keep an account within its units and lists, and away from statutory work (engine.TargetPolicy)."""
-        caller, scope = caller_of(session, actor, at), _SCOPE_OF[act]
+        caller = caller_of(session, actor, at)
+        scope = _SCOPE_OF[act]
         if scope == "deploy":
             _check_deployment(caller, target)
             return
@@ -146,7 +151,8 @@ class ServiceAuthority(Authority):
         if is_new and not all(target.tenants or [None]):
             raise NotAuthorized("A service account must name the unit for which it acts.")
         _check_units(session, caller, target)
-        _check_listed(caller.processes, [one.id for one in target.processes[: None if is_new else 1]], "process")
+        checked_processes = target.processes if is_new else target.processes[:1]
+        _check_listed(caller.processes, [process.id for process in checked_processes], "process")
         if scope == "jobs":
             _check_job(caller, act, target)
             return

@@ -39,7 +39,8 @@ def shipped_events() -> frozenset[str]:
 
 def with_called(processes: Iterable[Process], versions: Versions) -> Iterator[Process]:
     """Yield these processes, and then every version of those that they call, directly or indirectly."""
-    level, seen = list(processes), set[str]()
+    level = list(processes)
+    seen = set[str]()
     while level:
         yield from level
         called = names_in(call for process in level for call in calls_of(process)) - seen
@@ -126,4 +127,10 @@ def events_of(process: Process) -> Iterator[Expression]:
 
 def names_in(expressions: Iterable[Expression]) -> set[str]:
     """Return the fixed names, and the strings from which FEEL expressions choose one."""
-    return {name for one in expressions for name in (_QUOTED.findall(one.text) if one.is_feel else [one.text.strip()])}
+    names: set[str] = set()
+    for expression in expressions:
+        if expression.is_feel:
+            names.update(_QUOTED.findall(expression.text))
+        else:
+            names.add(expression.text.strip())
+    return names

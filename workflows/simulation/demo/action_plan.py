@@ -64,12 +64,8 @@ def _funded_by(content_object: Item[Body], ministry: str | None) -> Item[Body]:
     """Make the ministry the source of an activity's money. Other content objects are returned unchanged."""
     if not ministry or not isinstance(content_object.body, Activity):
         return content_object
-    return replace(
-        content_object,
-        body=replace(
-            content_object.body, money=tuple(replace(one, source=ministry) for one in content_object.body.money)
-        ),
-    )
+    money = tuple(replace(amount, source=ministry) for amount in content_object.body.money)
+    return replace(content_object, body=replace(content_object.body, money=money))
 
 
 def _request(spec: Said, rank: int) -> Request:

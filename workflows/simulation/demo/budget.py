@@ -75,9 +75,11 @@ def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
 
 def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
     """Record the year's budget, spending and leftovers."""
-    budget, spending = [], []
+    budget = []
+    spending = []
     for activity, spec in funded.items():
-        amount, expense = _satang(spec), Expense.CAPITAL if spec.get("capital") else Expense.CURRENT
+        amount = _satang(spec)
+        expense = Expense.CAPITAL if spec.get("capital") else Expense.CURRENT
         line = NewLine(activity.name, amount, expense=expense, shares={activity.id: amount})
         budget.append(line)
         spending.append(replace(line, paid=amount * spec["paid"] // 100, committed=amount * spec["committed"] // 100))

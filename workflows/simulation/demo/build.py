@@ -294,14 +294,17 @@ def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene
         questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
     )
     is_late = unit == "TH-58"  # An agency's data and the province's input to the cluster are overdue.
-    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit), *([] if is_late else [agency_of(unit)])]
+    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit)]
+    if not is_late:
+        offices.append(agency_of(unit))
     answers = {
         "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
         "needs": "แหล่งน้ำเพื่อการเกษตร",
         "source": "ทะเบียนของหน่วยงาน",
     }
     for days, office in enumerate(offices, start=-28):
-        moment, key = _moment(today, days), f"{CYCLE}/{unit}"
+        moment = _moment(today, days)
+        key = f"{CYCLE}/{unit}"
         if is_late and office == offices[0]:
             yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=answers, store=store))
         else:

@@ -47,7 +47,10 @@ _Spec = Mapping[str, Any]
 
 def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
     """Record Lampang's measures and release some of them as open data."""
-    rows = [row for spec in _specs().values() for row in _observations(spec, _add(uow, UNIT, spec, today), today)]
+    rows: list[Observation] = []
+    for spec in _specs().values():
+        measure = _add(uow, UNIT, spec, today)
+        rows += _observations(spec, measure, today)
     record(uow.session, UNIT, rows, _ORIGIN, actor=uow.actor, now=uow.now)
     for spec in _specs().values():
         if spec.get("released"):
@@ -129,7 +132,8 @@ def _periods(spec: _Spec, today: dt.date) -> list[str]:
 
 
 def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observation]:
-    rows, periods = [], _periods(spec, today)
+    rows = []
+    periods = _periods(spec, today)
     for period, value in zip(periods, spec["values"], strict=True):
         template = Observation(
             period,

@@ -40,7 +40,8 @@ def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene |
     previous: dict[str, dt.datetime] = {}
     for scene in sorted(scenes, key=lambda scene: scene.at):
         if isinstance(scene, Scene) and scene.element != "cluster_input":  # That step runs in parallel.
-            since, previous[scene.key] = previous.get(scene.key), scene.at
+            since = previous.get(scene.key)
+            previous[scene.key] = scene.at
             if since is not None and scene.element in _WAITING_SHARE:
                 day = day_of(since + (scene.at - since) * _WAITING_SHARE[scene.element])
                 moment = at((day if days_off.is_working(day) else days_off.shift(day, 1)).isoformat(), "11:00")

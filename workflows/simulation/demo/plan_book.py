@@ -38,11 +38,12 @@ def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
         answers = waiting_answers(uow, working_copy.document, content)
         for number, chapter in numbered(content):
             existing_blocks = {**answers, "last_year": list(chapter.body.blocks)}
-            blocks = [
-                block
-                for spec in _book()["chapters"].get(number, [{"use": "last_year"}])
-                for block in (existing_blocks[spec["use"]] if "use" in spec else _blocks(uow.session, spec))
-            ]
+            blocks: list[Block] = []
+            for spec in _book()["chapters"].get(number, [{"use": "last_year"}]):
+                if "use" in spec:
+                    blocks.extend(existing_blocks[spec["use"]])
+                else:
+                    blocks.extend(_blocks(uow.session, spec))
             with_ids = tuple(
                 replace(map_blocks(block, _in_thai_digits), id=block.id or f"book{index}")
                 for index, block in enumerate(blocks)
@@ -79,12 +80,18 @@ def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
         ]
         table = table_of(rows, header_rows=spec["header"])
         yield Block(kind=BlockKind.TABLE, table=table, caption=spec["caption"], source=SOURCE)
-    for query, view, *key in map(str.split, spec.get("live", ())):
-        yield Block(kind=BlockKind.LIVE, live=live_of(query, view, measure=key and measure_id(session, *key)))
+    for query, view, *measure_key in map(str.split, spec.get("live", ())):
+        measure = measure_id(session, *measure_key) if measure_key else None
+        yield Block(kind=BlockKind.LIVE, live=live_of(query, view, measure=measure))
 
 
 def _cell(spec: str | list[Any], *, is_header: bool) -> Cell:
     parts: list[Any] = [spec, 1, 1] if isinstance(spec, str) else spec
     text, rowspan, colspan = parts
-    align = Align.CENTER if is_header else Align.RIGHT if text[0].isdecimal() else Align.LEFT
+    if is_header:
+        align = Align.CENTER
+    elif text[0].isdecimal():
+        align = Align.RIGHT
+    else:
+        align = Align.LEFT
     return text_cell(text, align, rowspan=rowspan, colspan=colspan)

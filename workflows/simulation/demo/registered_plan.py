@@ -30,9 +30,8 @@ _PROJECTS: Final = """ชื่อโครงการ,พื้นที่ด
 
 def register_plan(engine: ProcessEngine, store: FileStore, now: dt.datetime) -> None:
     """Register the plan as the planner, and confirm it as the head of the provincial office."""
-    planner, head = (
-        office_holder(engine, f"{role}@{_UNIT}", now) for role in ("province_strategy", "province_office_head")
-    )
+    planner = office_holder(engine, f"province_strategy@{_UNIT}", now)
+    head = office_holder(engine, f"province_office_head@{_UNIT}", now)
     with engine.unit_of_work(planner.actor) as uow:
         files = {ListKind.PROJECTS: ListFile("บัญชีโครงการ.csv", _PROJECTS.encode())}
         command = RegisterPlan(

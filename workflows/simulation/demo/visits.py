@@ -28,7 +28,8 @@ _VISITORS: Final = "คณะติดตามโครงการของจ
 
 def add_visits(engine: ProcessEngine, files: FileStore, now: dt.datetime) -> None:
     """Give a finished project an approved picture, and the most delayed project a follow-up task."""
-    today, picture = day_of(now), read_photograph(_landscape())
+    today = day_of(now)
+    picture = read_photograph(_landscape())
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         year_id = uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=fiscal_year(today))).one()
         statuses = statuses_of(uow.session, [year_id], today)
@@ -50,5 +51,6 @@ def _landscape() -> bytes:
     draw.polygon([(0, 500), (260, 250), (560, 460), (880, 200), (1200, 500)], "#6f9483")
     draw.rectangle((0, 500, 1200, 900), "#9dbf6b")
     draw.polygon([(580, 500), (620, 500), (900, 900), (300, 900)], "#8a8d91")
-    image.save(file := io.BytesIO(), "PNG")
+    file = io.BytesIO()
+    image.save(file, "PNG")
     return file.getvalue()

@@ -82,7 +82,8 @@ def second_half(simulation: Simulation) -> None:
 def evaluation(simulation: Simulation) -> None:
     """Evaluate the year and the five-year plan."""
     simulation.go_to("2027-10-20")
-    year, plan = Scope(UNIT, YEAR, YEAR), Scope(UNIT, YEAR - 4, YEAR)
+    year = Scope(UNIT, YEAR, YEAR)
+    plan = Scope(UNIT, YEAR - 4, YEAR)
     with simulation.acting() as uow:
         save_judgement(uow, year, OVERALL, "ทุกโครงการแล้วเสร็จภายในปีงบประมาณ (สมมติ)")
         save_lesson(uow, plan, "prices", OVERALL, "ทบทวนราคากลางก่อนยื่นคำของบประมาณ (สมมติ)")
@@ -98,11 +99,14 @@ def _quarter(simulation: Simulation, day: str, milestone: Milestone, *, paid: in
     """Record spending as percentages of each budget, and complete every owner's report task."""
     simulation.go_to(day)
     with simulation.acting() as uow:
-        year_id, lines, answers = _year_id(uow), [], {}
+        year_id = _year_id(uow)
+        lines: list[NewLine] = []
+        answers: dict[str, dict[str, str]] = {}
         position = position_of(uow.session, year_id)
         for activity in activities_of(uow.session, year_id).values():
             amount = position.of(activity.id).budget or 0
-            spent, contracted = amount * paid // 100, amount * committed // 100
+            spent = amount * paid // 100
+            contracted = amount * committed // 100
             lines.append(NewLine(activity.name, amount, shares={activity.id: amount}, paid=spent, committed=contracted))
             answers[str(activity.project_id)] = {
                 "answer": CHANGED,

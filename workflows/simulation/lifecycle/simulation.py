@@ -39,7 +39,9 @@ class Simulation:
     """An installation whose clock the caller moves."""
 
     def __init__(self, engine: ProcessEngine, clock: ScriptClock, store: FileStore) -> None:
-        self.engine, self.clock, self.store = engine, clock, store
+        self.engine = engine
+        self.clock = clock
+        self.store = store
         self._player = Player(engine, clock=clock, cast=partial(office_holder, engine), store=store)
         self._closed_by_command: dict[str, Actor] = {}
         self._reported: set[str] = set()
@@ -76,8 +78,10 @@ class Simulation:
         """Complete a task on a day as its first candidate. A document number gets that day as its date."""
         self.go_to(day)
         task = self.task(element)
-        answers |= {"outcome": outcome} if outcome else {}
-        answers |= {"document_date": self.today} if "document_number" in answers else {}
+        if outcome:
+            answers["outcome"] = outcome
+        if "document_number" in answers:
+            answers["document_date"] = self.today
         self.engine.complete(task.id, answers, self.actor(task.candidate_groups[0]), outcome=outcome)
         Press(self.engine, site="").print_due()
 

@@ -229,11 +229,14 @@ def with_content(steps: Iterable[Scene | Reissue]) -> list[Scene | Reissue | Wri
         if not isinstance(scene, Scene):
             scenes.append(scene)
         elif scene.upload:
-            acts: list[Act] = (
-                [partial(plan_content.begin, until=Round.DRAFT)] if scene.element == "draft" else [plan_content.amend]
-            )
-            acts += [plan_content.take_over] if scene.key.endswith(NU1) else []
-            scenes += [Writing(at=scene.at, key=scene.key, act=act) for act in acts]
+            actions: list[Act] = []
+            if scene.element == "draft":
+                actions.append(partial(plan_content.begin, until=Round.DRAFT))
+            else:
+                actions.append(plan_content.amend)
+            if scene.key.endswith(NU1):
+                actions.append(plan_content.take_over)
+            scenes += [Writing(at=scene.at, key=scene.key, act=action) for action in actions]
             scenes.append(replace(scene, upload=BESIDE_CONTENT))
         elif scene.plan is not None:
             unit = scene.plan.rpartition("/")[2]

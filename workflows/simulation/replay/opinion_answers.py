@@ -20,7 +20,8 @@ if TYPE_CHECKING:
 
 def answer_rest(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) -> None:
     """Group the unanswered opinions of a round by subject, and give each group this answer."""
-    round_, is_unanswered = get_round(uow.session, key), Opinion.disposition.is_(None)
+    round_ = get_round(uow.session, key)
+    is_unanswered = Opinion.disposition.is_(None)
     topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_IN, is_unanswered).distinct()
     for topic in sorted(uow.session.scalars(topics)):
         group_id = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id

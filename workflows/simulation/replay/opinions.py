@@ -76,18 +76,22 @@ def _arrive(uow: UnitOfWork, key: str, lines: Sequence[tuple[Said, list[str]]]) 
     draft = find_draft(uow.session, round_)
     assert draft is not None
     for topic, (channel, sector, text) in lines:
-        name = draft.items[subject_uid].body.name if (subject_uid := _about(round_, topic)) else ""
+        subject_uid = _about(round_, topic)
+        name = draft.items[subject_uid].body.name if subject_uid else ""
         opinion = manual_entry.Heard(
             text=text, way=channel, day=day_of(uow.now), sector=sector.strip("-"), on_what=name
         )
         if channel == Way.PUBLIC:
-            _send(uow, round_, topic, opinion, topic.get("receipt") if text == _lines(topic)[0][2] else None)
+            is_first_of_topic = text == _lines(topic)[0][2]
+            receipt_code = topic.get("receipt") if is_first_of_topic else None
+            _send(uow, round_, topic, opinion, receipt_code)
         else:
             manual_entry.key_in(uow, round_, opinion, form="")
 
 
 def _send(uow: UnitOfWork, round_: Round, topic: Said, heard: manual_entry.Heard, code: str | None = None) -> None:
-    code, device_id = code or receipts.code_from(secrets.token_bytes()), secrets.token_hex(8)
+    code = code or receipts.code_from(secrets.token_bytes())
+    device_id = secrets.token_hex(8)
     new_opinion = NewOpinion(
         text=heard.text,
         way=Way.PUBLIC,

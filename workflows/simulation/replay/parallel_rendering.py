@@ -39,9 +39,11 @@ class ParallelPress(Press):
                 file = read.session.get_one(PlanFile, file_id)
                 self._plans[file_id] = read.session.get_one(Document, file.document_id).plan_key
                 manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
-                for form in () if manuscript.annual else Format:  # `finish` renders action plans
-                    result = self._pool.submit(printed, form, manuscript.file, manuscript.imprint, manuscript.styles[0])
-                    self._results[file_id, form] = result
+                if manuscript.annual:  # `finish` renders action plans
+                    continue
+                for form in Format:
+                    future = self._pool.submit(printed, form, manuscript.file, manuscript.imprint, manuscript.styles[0])
+                    self._results[file_id, form] = future
 
     def finish(self, plan_key: str | None = None) -> None:
         """Wait for the files of one plan, or of all plans, and store them."""

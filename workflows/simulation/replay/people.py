@@ -211,8 +211,11 @@ def _province(unit: str, *names: str) -> Iterator[_Part]:
     leads_cluster = provinces()[unit].leads
     yield _Part(f"{prefix}-planner", planner, (group("province_strategy", unit),))
     yield _Part(f"{prefix}-head", head, (group("province_office_head", unit), group("province_committee", unit)))
-    governor_positions = (group("governor", unit), *([group("cluster_head", NU1)] if leads_cluster else []))
-    deputy_positions = (group("deputy_governor", unit), *([group("cluster_committee", NU1)] if leads_cluster else []))
+    governor_positions: tuple[str, ...] = (group("governor", unit),)
+    deputy_positions: tuple[str, ...] = (group("deputy_governor", unit),)
+    if leads_cluster:
+        governor_positions += (group("cluster_head", NU1),)
+        deputy_positions += (group("cluster_committee", NU1),)
     if unit == "TH-58":
         yield _Part(f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_RETIRED)
         yield _Part(f"{prefix}-governor", governor, governor_positions, since=_SUCCEEDED)
@@ -284,20 +287,20 @@ _NATIONAL: Final = (
 )
 _ORDERS: Final = (
     _Order(
-        "demo-th52-deputy",
-        group("governor", "TH-52"),
-        ActingKind.ON_BEHALF,
-        "2145/2567",
-        dt.date(2024, 10, 1),
-        _SINCE,
+        person="demo-th52-deputy",
+        position=group("governor", "TH-52"),
+        kind=ActingKind.ON_BEHALF,
+        number="2145/2567",
+        dated=dt.date(2024, 10, 1),
+        since=_SINCE,
     ),
     _Order(
-        "demo-th58-deputy",
-        group("governor", "TH-58"),
-        ActingKind.IN_PLACE,
-        "2310/2568",
-        dt.date(2025, 9, 29),
-        _RETIRED,
-        _SUCCEEDED,
+        person="demo-th58-deputy",
+        position=group("governor", "TH-58"),
+        kind=ActingKind.IN_PLACE,
+        number="2310/2568",
+        dated=dt.date(2025, 9, 29),
+        since=_RETIRED,
+        until=_SUCCEEDED,
     ),
 )

@@ -43,11 +43,15 @@ def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True)
     If there is no earlier plan, write all rounds up to `until`. With `looks_at_all`, mark all content as reviewed.
     """
     is_carried = can_carry_over(uow.session, get_document(uow.session, key))
-    (carry_over if is_carried else begin_with_chapters)(uow, key)
+    if is_carried:
+        carry_over(uow, key)
+    else:
+        begin_with_chapters(uow, key)
     with writing(uow, key) as working_copy:
         _write(working_copy, until, whole=not is_carried)
-        for uid in working_copy.content().items if looks_at_all else ():
-            working_copy.mark_seen(uid)
+        if looks_at_all:
+            for uid in working_copy.content().items:
+                working_copy.mark_seen(uid)
 
 
 def amend(uow: UnitOfWork, key: str) -> None:
@@ -94,7 +98,8 @@ def _write(copy: WorkingCopy, until: Round, *, whole: bool) -> None:
     titles = chapters_for(copy.frame)
     uid_by_title = {section.body.name: section.uid for section in copy.content().every(Section)}
     plan = Invented(copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})
-    for key in plan.said if whole else said_in(copy.frame.unit)[until]:
+    keys = plan.said if whole else said_in(copy.frame.unit)[until]
+    for key in keys:
         for content_object in plan.items(key, titles.get(key, "")):
             if copy.find(content_object.uid) is None:
                 copy.add(content_object)

@@ -260,7 +260,9 @@ class Player:
         with self._engine.reading() as read:
             step = read.session.scalar(select(Step).where(Step.task_id == task.id))
             assert step is not None
-            original, due, late = step.original_due, step.due, step.working_days_late or 0
+            original = step.original_due
+            due = step.due
+            late = step.working_days_late or 0
             done = step.done_at or self._clock.now()
             plan = scene.plan or scene.key
             subject_by_key = subjects(read.session, [plan])

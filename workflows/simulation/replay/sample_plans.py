@@ -81,7 +81,8 @@ class Invented:
 
     def __init__(self, frame: Frame, until: Round, uids: Mapping[str, str]) -> None:
         """Merge the rounds up to `until`. `uids` maps chapter numbers to the uids of the plan's chapters."""
-        self._frame, self._uids = frame, uids
+        self._frame = frame
+        self._uids = uids
         self._areas = Areas(frame.unit, provinces_around(frame.unit))
         self.said: dict[str, Said] = {}
         rounds = list(Round)
@@ -94,7 +95,8 @@ class Invented:
 
         `title` is used only for a chapter, whose title comes from the plan.
         """
-        spec, uid = self.said[key], self._uid(key)
+        spec = self.said[key]
+        uid = self._uid(key)
         yield Item(uid=uid, body=self._body(key, spec, title), parent=self._uid(spec["in"]) if "in" in spec else None)
         for number, (name, amounts) in enumerate(spec.get("do", {}).items()):
             money = tuple(
@@ -120,7 +122,8 @@ class Invented:
         name = spec["name"]
         match key[0]:
             case "n":
-                place, source = next(self._places(spec), None), NeedSource(spec["heard"])
+                place = next(self._places(spec), None)
+                source = NeedSource(spec["heard"])
                 return Need(name=name, place=place, urgency=spec["urgency"], who_can_act=spec["who"], source=source)
             case "i":
                 alignments = tuple(Alignment(tree=tree, node=spec[tree]) for tree in (TREE, "master") if tree in spec)

@@ -68,7 +68,8 @@ def lend(read: UnitOfWork, draft_id: int) -> Lent:
     Raises:
         DraftNotFound: There is no draft with this ID.
     """
-    files, process_id = read.drafts.files(draft_id), read.drafts.get(draft_id).process_id
+    files = read.drafts.files(draft_id)
+    process_id = read.drafts.get(draft_id).process_id
     return _lent(read, files, process_id, read.drafts.called(draft_id))
 
 

@@ -61,12 +61,13 @@ class Difference:
 
 def differences(before: Outcome, after: Outcome) -> list[Difference]:
     """Return the differences between two outcomes of the same script."""
-    return [
-        *([Difference(What.UNDONE, count=after.undone)] if after.undone > before.undone else ()),
-        *_of_paths(before.path, after.path),
-        *_of_dues(_numbered(before.dues), _numbered(after.dues)),
-        *_of_ends(before.ended, after.ended),
-    ]
+    changes: list[Difference] = []
+    if after.undone > before.undone:
+        changes.append(Difference(What.UNDONE, count=after.undone))
+    changes.extend(_of_paths(before.path, after.path))
+    changes.extend(_of_dues(_numbered(before.dues), _numbered(after.dues)))
+    changes.extend(_of_ends(before.ended, after.ended))
+    return changes
 
 
 def written_outcome(outcome: Outcome) -> str:
@@ -87,13 +88,16 @@ def read_outcome(stored: str) -> Outcome:
 
 def _of_paths(before: Path, after: Path) -> Iterator[Difference]:
     """Yield each named step that is now skipped or reached, and one difference if the remaining paths differ."""
-    old_names, new_names = dict(before), dict(after)
+    old_names = dict(before)
+    new_names = dict(after)
     skipped = {element: name for element, name in old_names.items() if name and element not in new_names}
     reached = {element: name for element, name in new_names.items() if name and element not in old_names}
     yield from (Difference(What.LEFT_OUT, name) for name in skipped.values())
     yield from (Difference(What.REACHED, name) for name in reached.values())
-    rest = [[element for element, _name in path if element not in {**skipped, **reached}] for path in (before, after)]
-    if rest[0] != rest[1]:
+    reported = {**skipped, **reached}
+    remaining_before = [element for element, _name in before if element not in reported]
+    remaining_after = [element for element, _name in after if element not in reported]
+    if remaining_before != remaining_after:
         yield Difference(What.OTHER_WAY)
 
 

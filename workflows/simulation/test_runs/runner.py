@@ -258,7 +258,8 @@ class Trial:
             if task.due_at is not None:
                 candidates.append((noon_of(task.due_at), LastDay(element_id=answer.element_id, place=answer.place)))
                 candidates.append((task.due_at, Date(until=task.due_at)))
-        return min((each for each in candidates if each[0] > self.now), key=lambda each: each[0], default=None)
+        upcoming = (candidate for candidate in candidates if candidate[0] > self.now)
+        return min(upcoming, key=lambda candidate: candidate[0], default=None)
 
     def task(self, answer: Answer | LastDay) -> Task:
         """Return the open task to which a move refers, with its variables.
@@ -335,7 +336,8 @@ class Trial:
             return move.name
         if isinstance(move, Choice):
             return self._choose(move)
-        task, comment = self.task(move), move.values.get("comment")
+        task = self.task(move)
+        comment = move.values.get("comment")
         comment_text = comment if isinstance(comment, str) else None
         self._play.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
         self._play.until(self.now)

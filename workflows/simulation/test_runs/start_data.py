@@ -31,7 +31,8 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         day: The date on which the test run starts.
     """
     stored_cycle = find_cycle(session, cycle) if cycle else None
-    code, cluster = stored_cycle.code if stored_cycle else NO_CYCLE, cluster_of(unit)
+    code = stored_cycle.code if stored_cycle else NO_CYCLE
+    cluster = cluster_of(unit)
     is_cluster = unit in clusters()
     kind = stored_cycle.kind if stored_cycle else str(CycleKind.NEW_PLAN)
     agencies = select(Unit.code).where(Unit.parent == unit, Unit.kind == UnitKind.AGENCY)

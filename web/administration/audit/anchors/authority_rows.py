@@ -70,7 +70,8 @@ def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, 
 
 
 def _entries(session: Session, terms: Sequence[Holding | ActingOrder]) -> Iterator[dict[str, str]]:
-    history, operators = TermHistory(session, {one.person_id for one in terms}), operators_of(session, terms)
+    history = TermHistory(session, {term.person_id for term in terms})
+    operators = operators_of(session, terms)
     for term, author, ender in zip(terms, authors_of(session, terms), enders_of(session, terms), strict=True):
         days = _days(history.entered(term)) | _days(days_of(term), "_now")
         end = {"ended_by": ender[0], "end_approved_by": second_of(*ender)}
@@ -78,9 +79,12 @@ def _entries(session: Session, terms: Sequence[Holding | ActingOrder]) -> Iterat
 
 
 def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[str, str]]:
-    history, operators = TermHistory(session, {one.person_id or "" for one in records}), operators_of(session, records)
-    changes, writers = [history.change(record) for record in records], changers_of(session, records)
-    capacities, causes = capacities_of_changers(session, changes), causes_of(session, changes)
+    history = TermHistory(session, {record.person_id or "" for record in records})
+    operators = operators_of(session, records)
+    changes = [history.change(record) for record in records]
+    writers = changers_of(session, records)
+    capacities = capacities_of_changers(session, changes)
+    causes = causes_of(session, changes)
     for record, change, writer, capacity in zip(records, changes, writers, capacities, strict=True):
         if isinstance(change.term, Absence):
             continue  # The acting orders of an absence have their own rows.

@@ -108,7 +108,7 @@ class Deliveries(Runner):
                 )
                 .values(claimed_until=uow.now + _CLAIM)
             )
-            if claim_result.rowcount != 1:  # type: ignore[attr-defined]  # of an UPDATE there is one
+            if claim_result.rowcount != 1:  # type: ignore[attr-defined]  # The result of an UPDATE has a rowcount.
                 return None
             last_delivered = uow.session.scalars(
                 select(AnchorDelivery.delivered).where(AnchorDelivery.channel == channel)

@@ -92,7 +92,8 @@ def hold_meeting(
 
 def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
     """Give the demo a committee and a signed meeting. Waiting tasks are left to its visitors."""
-    secretary, chair = (office_holder(engine, one, now).actor for one in (secretary_of(unit), head_of(unit)))
+    secretary = office_holder(engine, secretary_of(unit), now).actor
+    chair = office_holder(engine, head_of(unit), now).actor
     hold_meeting(engine, unit, secretary, chair, {})
 
 

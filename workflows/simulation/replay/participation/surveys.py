@@ -32,7 +32,8 @@ def add_survey(engine: ProcessEngine, unit: str, replies: int = 240) -> int:
 def invented_replies(survey: Survey, count: int, seed: str) -> Iterator[NewReply]:
     """Yield the same random replies for the same seed."""
     rng = random.Random(seed)  # noqa: S311 (sample data)
-    questions, districts = survey.questions, list(districts_of(survey.unit))
+    questions = survey.questions
+    districts = list(districts_of(survey.unit))
     for number in range(count):
         answers = {question.key: _answer(question, rng) for question in questions}
         yield NewReply(f"{seed}-{number}", answers, rng.choice(districts), rng.choice(list(Sector)).value)
