@@ -17,14 +17,14 @@ from web.core.runtime.application import Application
 from web.core.runtime.logs import follow_requests
 
 
-def create_api(parts: Composition) -> Flask:
+def create_api(services: Composition) -> Flask:
     """Create the application. It has no secret key, so it cannot read or set a session cookie."""
     app = Application("web.api", static_folder=None)
-    app.extensions[EXTENSION] = parts
+    app.extensions[EXTENSION] = services
     app.json = provider = DefaultJSONProvider(app)
     provider.ensure_ascii = False
     app.url_map.merge_slashes = False
-    if hops := parts.settings.trusted_proxies:
+    if hops := services.settings.trusted_proxies:
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
     follow_requests(app)
     app.after_request(_add_headers)

@@ -1,4 +1,4 @@
-"""Passes the API's paths from the application of the pages to that of the API."""
+"""Routes requests for the API's paths from the main web application to the API's own application."""
 
 from __future__ import annotations
 
@@ -17,23 +17,23 @@ if TYPE_CHECKING:
 EXTENSION: Final = "saanphaen_api"
 
 
-def mount_api(app: Flask, parts: Composition) -> None:
-    """Serve the API beside the pages. The demo loads it on first use, because most visitors never call it."""
-    pages, lock = app.wsgi_app, threading.Lock()
+def mount_api(app: Flask, services: Composition) -> None:
+    """Serve the API alongside the web interface. The demo loads it on first use, because few visitors call it."""
+    main_wsgi_app, lock = app.wsgi_app, threading.Lock()
 
     def api() -> Flask:
         with lock:
             if EXTENSION not in app.extensions:
                 from web.api.application import create_api
 
-                app.extensions[EXTENSION] = create_api(parts)
+                app.extensions[EXTENSION] = create_api(services)
         loaded: Flask = app.extensions[EXTENSION]
         return loaded
 
     def dispatch(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        target = api() if API_PATHS.match(environ.get("PATH_INFO", "")) else pages
+        target = api() if API_PATHS.match(environ.get("PATH_INFO", "")) else main_wsgi_app
         return target(environ, start_response)
 
-    if parts.settings.api:
+    if services.settings.api:
         api()
     app.wsgi_app = dispatch  # type: ignore[method-assign]

@@ -1,4 +1,4 @@
-"""The one file of a backup: a zip with the dump, the uploaded files and the manifest, written whole or not at all."""
+"""Reads and writes a backup file, which is a ZIP archive of the database dump, the uploads and a manifest."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from web.administration.backups.errors import BackupRefused, NoBackup
 from web.administration.backups.manifest import FILES, NAME, Manifest, Member
 
 Tell = Callable[[str, int, int], None]
-"""Told what is being done and how much of how much of it, in bytes or chains; a total of 0 is not known."""
+"""A callback that receives the current activity, the amount done and the total.
+
+Amounts are in bytes, files or hash chains. A total of 0 means that it is unknown.
+"""
 
 DUMPS: Final = {"sqlite": "database.sqlite", "postgresql": "database.dump"}
 _NAMES: Final = re.compile(r"(?:database\.(?:sqlite|dump)|files/[0-9a-f]{2}/[0-9a-f]{2}/[0-9a-f]{64})\Z")
@@ -33,24 +36,24 @@ _DAMAGE: Final = (
     RuntimeError,
     ValueError,
 )
-"""What Python says of a zip whose bytes have changed, beside a place in the file that there cannot be (EINVAL)."""
+"""The exceptions that a corrupt ZIP file can cause. An impossible file offset causes `OSError` (EINVAL) instead."""
 
 
 class Writer:
-    """Adds members and remembers what they are."""
+    """Adds files to a backup archive, and records their sizes and hashes for the manifest."""
 
     def __init__(self, file: zipfile.ZipFile) -> None:
         self._file = file
         self.members: list[Member] = []
 
     def add(self, name: str, source: Path, *, packs: bool, tell: Callable[[int], None]) -> Member:
-        """Copy a file in; `packs` where that makes it smaller. `tell` hears of every piece in bytes."""
-        packing = zipfile.ZIP_DEFLATED if packs else zipfile.ZIP_STORED
+        """Copy a file into the archive. `report_progress` receives the size of each chunk in bytes."""
+        compression = zipfile.ZIP_DEFLATED if packs else zipfile.ZIP_STORED
         entry = zipfile.ZipInfo(name)
-        entry.compress_type = packing
+        entry.compress_type = compression
         digest, size = hashlib.sha256(), 0
-        with source.open("rb") as opened, self._file.open(entry, "w", force_zip64=True) as target:
-            while chunk := opened.read(_CHUNK):
+        with source.open("rb") as source_file, self._file.open(entry, "w", force_zip64=True) as target:
+            while chunk := source_file.read(_CHUNK):
                 digest.update(chunk)
                 size += len(chunk)
                 target.write(chunk)
@@ -60,36 +63,36 @@ class Writer:
         return member
 
     def close_with(self, manifest: Manifest) -> None:
-        """Write the manifest; the last act."""
+        """Write the manifest. This must be the last thing written to the archive."""
         self._file.writestr(zipfile.ZipInfo(NAME), manifest.encode(), zipfile.ZIP_DEFLATED)
 
 
 @contextmanager
 def written(path: Path) -> Iterator[Writer]:
-    """Write a backup at a path; until it is whole it has another name, and a failure leaves nothing.
+    """Write a backup under a temporary name and rename it when complete, so that a failure leaves no file.
 
     Raises:
-        BackupRefused: There is a file already.
+        BackupRefused: The path already exists.
     """
     if path.exists():
         raise BackupRefused(f"Expected a new file, but {path} is there already; choose another name.")
-    partial = path.with_name(f".{path.name}.partial")
+    temporary_path = path.with_name(f".{path.name}.partial")
     try:
-        # Readable by its owner only: it holds everything that people have written.
-        descriptor = os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        # Only the owner may read the backup, because it contains everything that users have entered.
+        descriptor = os.open(temporary_path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         with os.fdopen(descriptor, "wb") as raw:
             with zipfile.ZipFile(raw, "w", compresslevel=1, allowZip64=True) as file:
                 yield Writer(file)
             raw.flush()
             os.fsync(raw.fileno())
-        partial.rename(path)
+        temporary_path.rename(path)
         _keep_name(path.parent)
     finally:
-        partial.unlink(missing_ok=True)
+        temporary_path.unlink(missing_ok=True)
 
 
 class Reader:
-    """A backup that is open: its manifest, and its members checked as they are read."""
+    """An open backup archive. It checks each member against the manifest while reading it."""
 
     def __init__(self, file: zipfile.ZipFile, manifest: Manifest) -> None:
         self._file = file
@@ -109,7 +112,7 @@ class Reader:
         """Read every member once.
 
         Raises:
-            NoBackup: One is not as the manifest says.
+            NoBackup: A member does not match the manifest.
         """
         total, done = sum(member.size for member in self.manifest.members), 0
         for member in self.manifest.members:
@@ -118,10 +121,10 @@ class Reader:
                 tell("Checking the file", done, total)
 
     def extract(self, member: Member, target: Path) -> None:
-        """Write a member to a new file, checked on the way.
+        """Extract a member to a new file, verifying its size and hash.
 
         Raises:
-            NoBackup: It is not as the manifest says.
+            NoBackup: The member does not match the manifest.
         """
         with target.open("xb") as file:
             for chunk in self._read(member):
@@ -131,9 +134,9 @@ class Reader:
 
     def _read(self, member: Member) -> Iterator[bytes]:
         digest, size = hashlib.sha256(), 0
-        damaged = f"Expected {member.name} as it was written, but it was damaged."
-        with _refusing(damaged), self._file.open(member.name) as opened:
-            while chunk := _next(opened):
+        damage_message = f"Expected {member.name} as it was written, but it was damaged."
+        with _refusing(damage_message), self._file.open(member.name) as member_file:
+            while chunk := _next(member_file):
                 size += len(chunk)
                 if size > member.size:
                     break
@@ -148,7 +151,7 @@ def opened(path: Path) -> Iterator[Reader]:
     """Open a backup and read its manifest; the members are not read yet.
 
     Raises:
-        NoBackup: It is no backup of ours, or holds other members than its manifest says.
+        NoBackup: The file is not a Saanphaen backup, or its members differ from those in its manifest.
     """
     with _refusing(f"Expected a backup of Saanphaen, but {path} is something else or was cut off."):
         file = zipfile.ZipFile(path)
@@ -168,30 +171,30 @@ def _read_manifest(file: zipfile.ZipFile, path: Path) -> Manifest:
         raise NoBackup(f"Expected in {path} what its manifest lists, but it holds something else.")
     if manifest.store not in DUMPS or DUMPS[manifest.store] not in names:
         raise NoBackup(f"Expected a dump of a database in {path}, but there is none.")
-    if wrong := [name for name in names if not _NAMES.match(name)]:
-        raise NoBackup(f"Expected members of a backup in {path}, but found {wrong[0]!r}.")
+    if invalid_names := [name for name in names if not _NAMES.match(name)]:
+        raise NoBackup(f"Expected members of a backup in {path}, but found {invalid_names[0]!r}.")
     return manifest
 
 
 @contextmanager
-def _refusing(words: str) -> Iterator[None]:
-    """Refuse a file in these words where its bytes make no sense; a disk's own trouble is none of them."""
+def _refusing(message: str) -> Iterator[None]:
+    """Convert the errors of a corrupt archive to `NoBackup`. Disk errors pass through unchanged."""
     try:
         yield
     except _DAMAGE as error:
-        raise NoBackup(words) from error
+        raise NoBackup(message) from error
     except OSError as error:
         if error.errno != errno.EINVAL:
             raise
-        raise NoBackup(words) from error
+        raise NoBackup(message) from error
 
 
-def _next(opened: IO[bytes]) -> bytes:
-    return opened.read(_CHUNK)
+def _next(file: IO[bytes]) -> bytes:
+    return file.read(_CHUNK)
 
 
 def _keep_name(folder: Path) -> None:
-    """Make the new name survive a power loss."""
+    """Flush a directory to disk, so that a rename in it survives a power loss."""
     descriptor = os.open(folder, os.O_RDONLY)
     try:
         os.fsync(descriptor)

@@ -1,4 +1,4 @@
-"""Makes a backup: dump, uploaded files, manifest, one file; then reads it again from end to end."""
+"""Creates a backup archive of the database and the uploaded files, and verifies it by reading it back."""
 
 from __future__ import annotations
 
@@ -21,21 +21,22 @@ from web.administration.backups.stores import Dump, sha256_of
 from web.core.config.databases import ensure_installed, shown
 
 _WRITING: Final = "Writing the file"
-_OF_PEOPLE: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")  # a new database has none
+# empty in a new database
+_OF_PEOPLE: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")
 _STORED: Final = re.compile(r"[0-9a-f]{64}\Z")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Made:
-    """A backup that was made, and what is wrong with what it holds."""
+    """A newly created backup, with any problems found in its audit log."""
 
     manifest: Manifest
     size: int  # bytes of the file
-    findings: tuple[AuditFinding, ...]  # where the audit trail does not hold, the first ones
+    findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
 
 
 def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) -> Made:
-    """Write a backup while people go on working, and read it again.
+    """Write a backup while the installation keeps running, and verify it by reading it back.
 
     Raises:
         DatabaseUnavailable: There is no installation, or it does not answer.
@@ -56,7 +57,7 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) ->
                 f"Expected an installation, but the database {shown(database_url)} is empty: nobody has an account and"
                 " nothing was ever begun. Is it the right one?"
             )
-        # The files come second: a row never names a file that was not there before it.
+        # Files are listed after the dump. A file is stored before the row that refers to it, so none can be missed.
         uploaded = list(_uploaded(data_dir / "files"))
         total = dump.path.stat().st_size + sum(file.stat().st_size for file in uploaded)
         _write(writer, dump, uploaded, total=total, tell=tell)
@@ -81,18 +82,20 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) ->
 def _write(writer: Writer, dump: Dump, uploaded: list[Path], *, total: int, tell: Tell) -> None:
     done = 0
 
-    def add(count: int) -> None:
+    def count_bytes(count: int) -> None:
         nonlocal done
         done += count
         tell(_WRITING, done, total)
 
-    packs = dump.store == "sqlite"  # pg_dump packs by itself, documents are packed already
-    if writer.add(DUMPS[dump.store], dump.path, packs=packs, tell=add).sha256 != sha256_of(dump.path):
+    compress = dump.store == "sqlite"  # pg_dump compresses its output, and uploads are already compressed.
+    if writer.add(DUMPS[dump.store], dump.path, packs=compress, tell=count_bytes).sha256 != sha256_of(dump.path):
         raise BackupRefused("Expected the dump as it was written, but the disk gave back something else.")
     for file in uploaded:
-        writer.add(f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}", file, packs=False, tell=add)
+        writer.add(
+            f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}", file, packs=False, tell=count_bytes
+        )
 
 
 def _uploaded(folder: Path) -> Iterator[Path]:
-    """Find the stored files; what is just coming in has another name."""
+    """Find the stored files. Unfinished uploads have a temporary name and are skipped."""
     return (file for file in sorted(folder.glob("??/??/*")) if _STORED.match(file.name) and file.is_file())

@@ -1,4 +1,4 @@
-"""Finds the kind of database that a url names."""
+"""Chooses the backup implementation for a database URL."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from web.administration.backups.stores import Store
 
 
 def store_at(url: str) -> Store:
-    """Return the database that a url names.
+    """Return the `Store` for a database URL.
 
     Raises:
-        BackupRefused: It is neither SQLite nor PostgreSQL.
+        BackupRefused: The database is neither SQLite nor PostgreSQL.
     """
     parsed = make_url(url)
     kinds: dict[str, Callable[[URL], Store]] = {"sqlite": SqliteStore, "postgresql": PostgresqlStore}

@@ -1,4 +1,4 @@
-"""Tells a full disk as one, whoever comes upon it first: Python, SQLite or SQLAlchemy."""
+"""Reports a full disk as `DiskFull`, whether the error comes from Python, SQLite or SQLAlchemy."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ _FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT})
 
 @contextmanager
 def needing_room(words: str) -> Iterator[None]:
-    """Refuse in these words when a disk is full.
+    """Convert errors that a full disk causes to `DiskFull` with the given message.
 
     Raises:
-        DiskFull: It is.
+        DiskFull: The disk is full, or its quota is used up.
     """
     try:
         yield

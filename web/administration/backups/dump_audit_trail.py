@@ -1,4 +1,4 @@
-"""Reads the audit trail back out of a dump of PostgreSQL, into a SQLite file in which it can be verified."""
+"""Copies the audit log from a PostgreSQL dump into a SQLite file, in which it can be verified."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _AT_ONCE: Final = 10_000
 
 @contextmanager
 def as_sqlite(pg_restore: str, dump: Path, folder: Path) -> Iterator[Connection]:
-    """Open the audit trail of a dump; the file for it stands in `folder` meanwhile.
+    """Yield a connection to a temporary SQLite copy of a dump's audit log. The copy is stored in `folder`.
 
     Raises:
         NoBackup: pg_restore cannot read the dump.
@@ -57,10 +57,10 @@ def as_sqlite(pg_restore: str, dump: Path, folder: Path) -> Iterator[Connection]
 
 
 def _fill(path: Path, pg_restore: str, dump: Path) -> None:
-    chosen = [f"--table={table}" for table in _TABLES]
+    table_options = [f"--table={table}" for table in _TABLES]
     target = sqlite3.connect(path, isolation_level=None)
-    running = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
-        [pg_restore, "--data-only", "--no-owner", *chosen, "--file=-", str(dump)],
+    process = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
+        [pg_restore, "--data-only", "--no-owner", *table_options, "--file=-", str(dump)],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -68,45 +68,49 @@ def _fill(path: Path, pg_restore: str, dump: Path) -> None:
     try:
         for statement in ("PRAGMA synchronous = OFF", "PRAGMA journal_mode = OFF", *_MADE, "BEGIN"):
             target.execute(statement)
-        assert running.stdout is not None
-        with TextIOWrapper(running.stdout, encoding="utf-8", newline="\n") as lines:
+        assert process.stdout is not None
+        with TextIOWrapper(process.stdout, encoding="utf-8", newline="\n") as lines:
             for line in lines:
-                begun = _COPY.match(line)
-                if begun and begun[1] in _TABLES:
-                    _load(target, begun[1], [name.strip().strip('"') for name in begun[2].split(",")], lines)
+                copy_match = _COPY.match(line)
+                if copy_match and copy_match[1] in _TABLES:
+                    _load(target, copy_match[1], [name.strip().strip('"') for name in copy_match[2].split(",")], lines)
         target.execute("COMMIT")
-        said = running.stderr.read().decode("utf-8", "replace") if running.stderr is not None else ""
-        if running.wait():
-            raise NoBackup(f"Expected a dump of PostgreSQL, but: {' '.join(said.split()) or 'it cannot be read.'}")
+        error_output = process.stderr.read().decode("utf-8", "replace") if process.stderr is not None else ""
+        if process.wait():
+            raise NoBackup(
+                f"Expected a dump of PostgreSQL, but: {' '.join(error_output.split()) or 'it cannot be read.'}"
+            )
     except (sqlite3.Error, ValueError, UnicodeError, OverflowError) as error:
         raise NoBackup("Expected the audit trail in the dump, but it cannot be read.") from error
     finally:
-        if running.poll() is None:
-            running.kill()
-            running.wait()
-        if running.stderr is not None:
-            running.stderr.close()
+        if process.poll() is None:
+            process.kill()
+            process.wait()
+        if process.stderr is not None:
+            process.stderr.close()
         target.close()
 
 
 def _load(target: sqlite3.Connection, table: str, columns: list[str], lines: Iterator[str]) -> None:
-    wanted = _TABLES[table]
-    places = [(columns.index(name), name) for name in wanted]
-    insert = f"INSERT INTO {table} ({', '.join(wanted)}) VALUES ({', '.join('?' for _ in wanted)})"  # noqa: S608 (ours)
+    """Insert the rows of one COPY block, consuming `lines` up to the block's end marker."""
+    needed = _TABLES[table]
+    positions = [(columns.index(name), name) for name in needed]
+    insert = f"INSERT INTO {table} ({', '.join(needed)}) VALUES ({', '.join('?' for _ in needed)})"  # noqa: S608 (ours)
 
-    def rows() -> Iterator[list[object]]:
+    def parse_rows() -> Iterator[list[object]]:
         for line in lines:
             if line == "\\.\n":
                 return
             fields = line[:-1].split("\t")
-            yield [_value(name, fields[place]) for place, name in places]
+            yield [_value(name, fields[position]) for position, name in positions]
 
-    found = rows()
-    while batch := list(islice(found, _AT_ONCE)):
+    parsed_rows = parse_rows()
+    while batch := list(islice(parsed_rows, _AT_ONCE)):
         target.executemany(insert, batch)
 
 
 def _value(name: str, field: str) -> object:
+    """Convert a field in PostgreSQL's COPY text format to the value that SQLite stores."""
     if field == "\\N":
         return None
     if name in _NUMBERS:
@@ -119,5 +123,5 @@ def _value(name: str, field: str) -> object:
     return _ESCAPE.sub(_unescaped, field) if "\\" in field else field
 
 
-def _unescaped(found: re.Match[str]) -> str:
-    return _ESCAPES.get(found[1], found[1])
+def _unescaped(match: re.Match[str]) -> str:
+    return _ESCAPES.get(match[1], match[1])

@@ -1,4 +1,4 @@
-"""Why a backup cannot be made or brought back, told so that an administrator can act on it."""
+"""Errors of creating and restoring backups, with messages that an administrator can act on."""
 
 from __future__ import annotations
 

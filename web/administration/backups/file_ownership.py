@@ -1,4 +1,4 @@
-"""Gives what root brings back to those who work with it."""
+"""Fixes the ownership of files that root restores, so that the application's user can use them."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 
 def hand_over(path: Path, *, like: Path) -> None:
-    """Let a file belong to whom another one belongs; only root can, and only root needs to."""
+    """Give `path` the owner and group of `like`. This is possible and needed only when running as root."""
     if os.geteuid() == 0:
         owner = like.stat()
         os.chown(path, owner.st_uid, owner.st_gid)

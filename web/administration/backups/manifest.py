@@ -1,4 +1,4 @@
-"""The manifest of a backup: what is in it, of which version, and what must come out again."""
+"""The manifest of a backup, which lists its contents and versions and the values that a restore must reproduce."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from web.administration.backups.errors import NoBackup
 
 FORMAT: Final = "saanphaen-backup/1"
 NAME: Final = "manifest.json"
-FILES: Final = "files/"  # members below are uploaded files
+FILES: Final = "files/"  # the archive's folder for uploaded files
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,13 +35,13 @@ class AuditState:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Manifest:
-    """What a backup holds; two databases with equal counts and heads tell the same history."""
+    """The description of a backup. Two databases with equal row counts and chain heads have the same history."""
 
     made_at: str  # ISO 8601, UTC
-    product: str  # version
+    product: str  # Saanphaen's version
     store: str  # sqlite or postgresql
     store_version: str
-    revision: str  # of the database
+    revision: str  # the database's schema revision
     audit: AuditState
     counts: Mapping[str, int]  # rows by table
     members: tuple[Member, ...]
@@ -50,17 +50,17 @@ class Manifest:
 
     @property
     def altered(self) -> tuple[str, ...]:
-        """Uploaded files whose bytes are not those of their name, which is their SHA-256."""
+        """The names of the uploaded files whose SHA-256 no longer equals their name."""
         uploaded = (member for member in self.members if member.name.startswith(FILES))
-        return tuple(name for one in uploaded if (name := one.name.rpartition("/")[2]) != one.sha256)
+        return tuple(name for member in uploaded if (name := member.name.rpartition("/")[2]) != member.sha256)
 
     @property
     def is_sound(self) -> bool:
-        """Whether the audit trail holds and no uploaded file is missing or altered."""
+        """Whether the audit log passed verification and no uploaded file is missing or altered."""
         return self.audit.verified and not self.missing and not self.altered
 
     def encode(self) -> bytes:
-        """Return the manifest as it stands in the file."""
+        """Serialise the manifest to JSON for the archive."""
         return json.dumps(asdict(self), ensure_ascii=False, indent=1, sort_keys=True).encode()
 
     @classmethod
@@ -68,25 +68,25 @@ class Manifest:
         """Read a manifest.
 
         Raises:
-            NoBackup: It is none of ours.
+            NoBackup: The content is not the manifest of a Saanphaen backup.
         """
         try:
-            found: dict[str, Any] = json.loads(content)
-            if found.get("format") != FORMAT:
-                raise NoBackup(f"Expected a backup in the form {FORMAT}, but it says {found.get('format')!r}.")
+            fields: dict[str, Any] = json.loads(content)
+            if fields.get("format") != FORMAT:
+                raise NoBackup(f"Expected a backup in the form {FORMAT}, but it says {fields.get('format')!r}.")
             return cls(
-                made_at=str(found["made_at"]),
-                product=str(found["product"]),
-                store=str(found["store"]),
-                store_version=str(found["store_version"]),
-                revision=str(found["revision"]),
-                audit=AuditState(**found["audit"]),
-                counts={str(name): int(rows) for name, rows in found["counts"].items()},
+                made_at=str(fields["made_at"]),
+                product=str(fields["product"]),
+                store=str(fields["store"]),
+                store_version=str(fields["store_version"]),
+                revision=str(fields["revision"]),
+                audit=AuditState(**fields["audit"]),
+                counts={str(name): int(rows) for name, rows in fields["counts"].items()},
                 members=tuple(
-                    Member(name=str(one["name"]), size=int(one["size"]), sha256=str(one["sha256"]))
-                    for one in found["members"]
+                    Member(name=str(member["name"]), size=int(member["size"]), sha256=str(member["sha256"]))
+                    for member in fields["members"]
                 ),
-                missing=tuple(str(name) for name in found["missing"]),
+                missing=tuple(str(name) for name in fields["missing"]),
             )
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             raise NoBackup("Expected the manifest of a backup, but it cannot be read.") from error

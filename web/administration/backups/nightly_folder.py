@@ -1,4 +1,4 @@
-"""The folder of the nightly backups: what they are called, which are good, and which are no longer needed."""
+"""Names, lists and prunes the backups in the folder for nightly backups."""
 
 from __future__ import annotations
 
@@ -23,42 +23,46 @@ class Kept:
 
 
 def new_place(folder: Path, now: dt.datetime) -> Path:
-    """Return where a backup of this moment goes."""
+    """Return the path for a backup that is made at the given time."""
     return folder / f"saanphaen-{now.astimezone():%Y-%m-%d-%H%M%S}.backup"
 
 
 def kept_in(folder: Path) -> list[Kept]:
-    """Find the backups of a folder by their manifests, the latest first; what is none, or was cut off, is left out.
+    """Return the backups in a folder, newest first. Invalid, truncated and unreadable files are skipped.
 
     Raises:
         OSError: The folder is not there, or cannot be read.
     """
-    found = []
+    backups = []
     for path in [path for path in folder.iterdir() if path.match(_OURS)]:
         try:
             with opened(path) as backup:
                 made_at = dt.datetime.fromisoformat(backup.manifest.made_at)
-                found.append(Kept(path, made_at, backup.manifest.is_sound))
+                backups.append(Kept(path, made_at, backup.manifest.is_sound))
         except (NoBackup, PermissionError):
             continue
-    return sorted(found, key=lambda one: one.made_at, reverse=True)
+    return sorted(backups, key=lambda backup: backup.made_at, reverse=True)
 
 
 def last_good(folder: Path | None) -> dt.datetime | None:
-    """Return when the last good backup was made; None where none can be seen from this machine."""
+    """Return the time of the latest intact backup, or None if this machine can see none."""
     try:
-        return next((one.made_at for one in kept_in(folder) if one.is_sound), None) if folder is not None else None
+        return (
+            next((backup.made_at for backup in kept_in(folder) if backup.is_sound), None)
+            if folder is not None
+            else None
+        )
     except OSError:
         return None
 
 
 def drop_old(folder: Path, *, keep: int) -> list[Path]:
-    """Remove what is older than the last good backups that are kept, whatever their age; returns what is gone."""
-    found = kept_in(folder)
-    good = [one for one in found if one.is_sound][:keep]
+    """Keep the latest `keep` intact backups, delete all older backups, and return the deleted paths."""
+    backups = kept_in(folder)
+    good = [backup for backup in backups if backup.is_sound][:keep]
     if len(good) < keep:
         return []
-    old = [one.path for one in found if one.made_at < good[-1].made_at]
+    old = [backup.path for backup in backups if backup.made_at < good[-1].made_at]
     for path in old:
         path.unlink()
     return old

@@ -1,4 +1,4 @@
-"""PostgreSQL: dumped by pg_dump out of one exported state, and loaded in one transaction that checks what came out."""
+"""Backs up PostgreSQL from one snapshot with pg_dump, and restores it in one transaction that checks the result."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _FUNCTIONS: Final = text(
 
 
 class PostgresqlStore:
-    """One database on a server; its url must lead to the server itself, not to a pool."""
+    """A PostgreSQL database. Its URL must point to the server itself, not to a connection pooler."""
 
     name = "postgresql"
 
@@ -50,7 +50,7 @@ class PostgresqlStore:
         self._url = url
 
     def dump(self, folder: Path, tell: Tell) -> Dump:
-        """Let pg_dump read the same state that is counted here; writers go on meanwhile."""
+        """Run pg_dump on the same snapshot in which the rows are counted. Writers are not blocked."""
         programs = _found_programs()
         path = folder / DUMPS[self.name]
         database = open_database(self._url)
@@ -79,48 +79,50 @@ class PostgresqlStore:
             files=files,
         )
 
-    def prove(self, dump: Path, folder: Path, tell: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
         """Verify the audit trail inside a dump."""
         with as_sqlite(_found_programs()["pg_restore"], dump, folder) as dumped:
-            return proof(dumped, tell)[0]
+            return proof(dumped, report_progress)[0]
 
     @contextmanager
     def target(self) -> Iterator[PostgresqlTarget]:
-        """Open the database as one to restore into."""
+        """Open the database as the target of a restore."""
         programs = _found_programs()
         database = open_database(self._url)
         try:
             with database.connect() as connection:
                 tables = inspect(connection).get_table_names()
                 functions = list(connection.execute(_FUNCTIONS).scalars())
-                ours = revision_of(connection) is not None
+                is_ours = revision_of(connection) is not None
         finally:
             database.dispose()  # this connection must not count as somebody else's
-        target = PostgresqlTarget(self._url, programs, _dropping(tables, functions), is_empty=not tables, is_ours=ours)
+        target = PostgresqlTarget(
+            self._url, programs, _dropping(tables, functions), is_empty=not tables, is_ours=is_ours
+        )
         target.ensure_unused()
         yield target
 
-    def _run_dump(self, program: str, path: Path, snapshot: str, tell: Tell) -> None:
+    def _run_dump(self, program: str, path: Path, snapshot: str, report_progress: Tell) -> None:
         arguments = ["--format=custom", "--no-owner", "--no-privileges", f"--snapshot={snapshot}", f"--file={path}"]
-        with tempfile.TemporaryFile() as said:
-            running = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
+        with tempfile.TemporaryFile() as error_output:
+            process = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
                 [program, *arguments, "--dbname", _plain(self._url)],
                 env=_environment(self._url),
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.DEVNULL,
-                stderr=said,
+                stderr=error_output,
             )
             try:
-                while running.poll() is None:
+                while process.poll() is None:
                     time.sleep(_PULSE)
-                    tell(_COPYING, path.stat().st_size if path.exists() else 0, 0)
+                    report_progress(_COPYING, path.stat().st_size if path.exists() else 0, 0)
             finally:
-                if running.poll() is None:
-                    running.terminate()
-                    running.wait()
-            if running.returncode:
-                said.seek(0)
-                raise BackupRefused(f"Expected pg_dump to copy the database, but: {_last_line(said.read())}")
+                if process.poll() is None:
+                    process.terminate()
+                    process.wait()
+            if process.returncode:
+                error_output.seek(0)
+                raise BackupRefused(f"Expected pg_dump to copy the database, but: {_last_line(error_output.read())}")
 
 
 class PostgresqlTarget:
@@ -137,19 +139,19 @@ class PostgresqlTarget:
         """Refuse a database to which others are connected.
 
         Raises:
-            TargetInUse: Some are.
+            TargetInUse: Another client is connected.
         """
         database = open_database(self._url)
         try:
             with database.connect() as connection:
                 if connection.execute(_OTHERS).scalar_one():
-                    usual = (TargetInUse.__doc__ or "").partition("\n")[0]
-                    raise TargetInUse(f"{usual} A pool such as pgbouncer keeps connections open, too.")
+                    summary = (TargetInUse.__doc__ or "").partition("\n")[0]
+                    raise TargetInUse(f"{summary} A pool such as pgbouncer keeps connections open, too.")
         finally:
             database.dispose()
 
     def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
-        """Drop, load and count in one transaction: when anything is not as it was, nothing has happened."""
+        """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back."""
         self.ensure_unused()
         tell(_LOADING, 0, 0)
         with tempfile.TemporaryDirectory(dir=dump.parent) as name:
@@ -159,7 +161,7 @@ class PostgresqlTarget:
             before.write_text(self._drop, "utf-8")
             after.write_text(_checking(counts, audit), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]
-            done = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
+            result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
                 [
                     self._programs["psql"],
                     "--no-psqlrc",
@@ -176,12 +178,12 @@ class PostgresqlTarget:
                 capture_output=True,
                 check=False,
             )
-        if done.returncode:
-            raise NoBackup(f"Expected the dump to load, but: {_first_error(done.stderr)} Nothing was changed.")
+        if result.returncode:
+            raise NoBackup(f"Expected the dump to load, but: {_first_error(result.stderr)} Nothing was changed.")
         return ""
 
     def _write_script(self, dump: Path, script: Path) -> None:
-        done = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
+        result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
             [
                 self._programs["pg_restore"],
                 "--no-owner",
@@ -195,19 +197,19 @@ class PostgresqlTarget:
             capture_output=True,
             check=False,
         )
-        if done.returncode:
-            raise NoBackup(f"Expected a dump of PostgreSQL, but: {_first_error(done.stderr)}")
+        if result.returncode:
+            raise NoBackup(f"Expected a dump of PostgreSQL, but: {_first_error(result.stderr)}")
 
 
 def _dropping(tables: list[str], functions: list[str]) -> str:
-    """Return what takes away the tables of a database of ours, and the functions of their triggers."""
+    """Return the SQL that drops the given tables and trigger functions."""
     drops = [f'DROP TABLE IF EXISTS "{name}" CASCADE;' for name in tables]
     drops += [f"DROP FUNCTION IF EXISTS {name} CASCADE;" for name in functions]
     return "\n".join(["SET lock_timeout = '10s';", *drops, ""])
 
 
 def _checking(counts: Mapping[str, int], audit: AuditState) -> str:
-    """Return a check that undoes the loading when rows or heads are not those of the manifest."""
+    """Return SQL that aborts the transaction if the row counts or chain heads differ from the manifest."""
     checks = [
         f"""IF (SELECT count(*) FROM public."{name}") <> {rows} THEN RAISE EXCEPTION 'other rows in {name}'; END IF;"""  # noqa: S608
         for name, rows in counts.items()
@@ -222,18 +224,21 @@ def _checking(counts: Mapping[str, int], audit: AuditState) -> str:
 
 
 def _found_programs() -> dict[str, str]:
-    found = {name: shutil.which(name) for name in _PROGRAMS}
-    missing = [name for name, path in found.items() if path is None]
+    paths = {name: shutil.which(name) for name in _PROGRAMS}
+    missing = [name for name, path in paths.items() if path is None]
     if missing:
         raise ProgramMissing(
             f"Expected PostgreSQL's client programs, but {', '.join(missing)} are not installed: "
             "install the package postgresql-client in the server's version (Debian: apt-get install postgresql-client)."
         )
-    return {name: path for name, path in found.items() if path is not None}
+    return {name: path for name, path in paths.items() if path is not None}
 
 
 def _plain(url: URL) -> str:
-    """Return the url as PostgreSQL's programs read it; the password goes by the environment, where no list shows it."""
+    """Return the URL for PostgreSQL's client programs.
+
+    The password is meant to be passed in the environment, where process listings do not show it.
+    """
     return url.set(drivername="postgresql", password=None).render_as_string(hide_password=False)
 
 
@@ -242,10 +247,10 @@ def _environment(url: URL) -> dict[str, str]:
     return {**os.environ, "PGTZ": "UTC", "LC_ALL": "C", "PGAPPNAME": "saanphaen backup", **password}
 
 
-def _last_line(said: bytes) -> str:
-    return next(reversed(said.decode("utf-8", "replace").strip().splitlines()), "it ended without a word")
+def _last_line(error_output: bytes) -> str:
+    return next(reversed(error_output.decode("utf-8", "replace").strip().splitlines()), "it ended without a word")
 
 
-def _first_error(said: bytes) -> str:
-    lines = said.decode("utf-8", "replace").strip().splitlines()
+def _first_error(error_output: bytes) -> str:
+    lines = error_output.decode("utf-8", "replace").strip().splitlines()
     return next((line for line in lines if "ERROR" in line or "error" in line), next(iter(lines), "no word."))

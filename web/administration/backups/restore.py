@@ -1,4 +1,4 @@
-"""Brings a backup back: checked before, loaded whole or not at all, checked after."""
+"""Restores a backup. It is verified before and after loading, and the database is replaced atomically."""
 
 from __future__ import annotations
 
@@ -24,29 +24,29 @@ _FULL: Final = "Expected room for the database and the uploaded files, but a dis
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Restored:
-    """What was brought back."""
+    """The result of restoring a backup."""
 
     manifest: Manifest
-    files: int  # uploaded files that were not there before
-    kept: str  # what became of the database that was there
+    files: int  # the number of uploaded files that were added
+    kept: str  # a message that says where the previous database was kept, or empty
     is_outdated: bool  # the database needs `saanphaen db upgrade`
 
 
 def restore_backup(
     path: Path, *, database_url: str, data_dir: Path, tell: Tell, force: bool = False, despite_audit: bool = False
 ) -> Restored:
-    """Put a backup in the place of an empty database, or of one that is to be replaced.
+    """Restore a backup into an empty database, or replace an existing database with it.
 
     Args:
         path: The backup.
-        database_url: Where to.
-        data_dir: Where uploaded files go; what is there stays.
-        tell: Told what is being done.
+        database_url: The database to restore into.
+        data_dir: The folder for uploaded files. Existing files are kept.
+        tell: Receives progress reports.
         force: Replace a database that holds data.
-        despite_audit: Also a backup whose audit trail did not hold when it was made.
+        despite_audit: Also accept a backup whose audit log failed verification when the backup was made.
 
     Raises:
-        BackupRefused: The backup, or the place for it, is not as it must be; the database is as it was.
+        BackupRefused: The backup or the target is unsuitable. The database is then unchanged.
     """
     store = store_at(database_url)
     with opened(path) as backup:
@@ -61,19 +61,24 @@ def restore_backup(
                 raise BackupRefused(
                     f"Expected an empty database or one of Saanphaen, but {shown(database_url)} holds other tables."
                 )
-            place = _place(database_url, data_dir)
-            with needing_room(_FULL), tempfile.TemporaryDirectory(prefix=".saanphaen-restore-", dir=place) as name:
+            staging_dir = _place(database_url, data_dir)
+            with (
+                needing_room(_FULL),
+                tempfile.TemporaryDirectory(prefix=".saanphaen-restore-", dir=staging_dir) as name,
+            ):
                 folder = Path(name)
                 dump = folder / backup.dump.name
                 backup.extract(backup.dump, dump)
                 _ensure_proven(backup.manifest, store, dump, folder, tell)
                 added = _bring_files(backup, data_dir / "files", tell)
-                kept = target.load(dump, counts=backup.manifest.counts, audit=backup.manifest.audit, tell=tell)
+                previous_database_note = target.load(
+                    dump, counts=backup.manifest.counts, audit=backup.manifest.audit, tell=tell
+                )
         _ensure_arrived(backup.manifest, database_url, tell)
         return Restored(
             manifest=backup.manifest,
             files=added,
-            kept=kept,
+            kept=previous_database_note,
             is_outdated=backup.manifest.revision != head_revision(),
         )
 
@@ -93,16 +98,16 @@ def _ensure_fits(manifest: Manifest, store: Store, *, despite_audit: bool) -> No
         )
 
 
-def _ensure_proven(manifest: Manifest, store: Store, dump: Path, folder: Path, tell: Tell) -> None:
-    if store.prove(dump, folder, tell) != manifest.audit:
+def _ensure_proven(manifest: Manifest, store: Store, dump: Path, folder: Path, report_progress: Tell) -> None:
+    if store.prove(dump, folder, report_progress) != manifest.audit:
         raise NoBackup("Expected the audit trail that the manifest tells, but the dump holds another one.")
 
 
-def _ensure_arrived(manifest: Manifest, database_url: str, tell: Tell) -> None:
+def _ensure_arrived(manifest: Manifest, database_url: str, report_progress: Tell) -> None:
     database = open_database(database_url)
     try:
         with database.connect() as connection, connection.begin():
-            audit, _findings = proof(connection, tell)
+            audit, _findings = proof(connection, report_progress)
             counts = counts_of(connection)
     finally:
         database.dispose()
@@ -110,33 +115,36 @@ def _ensure_arrived(manifest: Manifest, database_url: str, tell: Tell) -> None:
         raise BackupRefused("Expected the database as it was when the backup was made, but it is not; do not use it.")
 
 
-def _bring_files(backup: Reader, folder: Path, tell: Tell) -> int:
-    """Put uploaded files where they belong; one that is there already has the same bytes: its name is its hash."""
+def _bring_files(backup: Reader, folder: Path, report_progress: Tell) -> int:
+    """Restore the uploaded files, and return how many were added.
+
+    A file that exists with the right size is skipped, because its name is the hash of its content.
+    """
     added = 0
     for number, member in enumerate(backup.files, start=1):
-        tell("Bringing the files", number, len(backup.files))
+        report_progress("Bringing the files", number, len(backup.files))
         target = folder / member.name.removeprefix(FILES)
         if target.is_file() and target.stat().st_size == member.size:
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
-        coming = target.with_name(f"incoming-{os.getpid()}-{target.name}")
+        temporary_path = target.with_name(f"incoming-{os.getpid()}-{target.name}")
         try:
-            backup.extract(member, coming)
-            for made in (folder, target.parent.parent, target.parent, coming):
-                hand_over(made, like=folder.parent)
-            coming.replace(target)
+            backup.extract(member, temporary_path)
+            for created_path in (folder, target.parent.parent, target.parent, temporary_path):
+                hand_over(created_path, like=folder.parent)
+            temporary_path.replace(target)
         finally:
             with suppress(FileNotFoundError):
-                coming.unlink()
+                temporary_path.unlink()
         added += 1
     return added
 
 
 def _place(database_url: str, data_dir: Path) -> Path:
-    """Return a folder on the disk of the database, where a file can take another one's place."""
+    """Return a folder for temporary files. For SQLite it is the database's folder, so that renaming is atomic."""
     from sqlalchemy import make_url
 
     url = make_url(database_url)
-    place = Path(str(url.database)).parent if url.get_backend_name() == "sqlite" else data_dir
-    place.mkdir(parents=True, exist_ok=True)
-    return place
+    folder = Path(str(url.database)).parent if url.get_backend_name() == "sqlite" else data_dir
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder

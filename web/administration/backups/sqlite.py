@@ -1,4 +1,4 @@
-"""SQLite: copied by its own online backup, out of one state, and put back by changing the file's name."""
+"""Backs up SQLite from one snapshot with its online backup API, and restores it by renaming the file."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from web.administration.backups.stores import Dump, counts_of, named_files, proo
 _PAGES_AT_ONCE = 2_000
 _COPYING = "Copying the database"
 _PATIENCE = 5.0  # seconds that a writer may hold the database before it counts as in use
-_JOURNALS = ("-wal", "-shm", "-journal")  # SQLite plays what it finds there into whatever file has the name
-_LOCKED_BYTES = (512, 0x4000_0000)  # how many and from where: who has a file open holds some of them
+_JOURNALS = ("-wal", "-shm", "-journal")  # SQLite applies these files to any database with the matching name.
+_LOCKED_BYTES = (512, 0x4000_0000)  # length and offset of the bytes that SQLite locks in an open database
 
 
 class SqliteStore:
-    """The database of one file."""
+    """A SQLite database file."""
 
     name = "sqlite"
 
@@ -38,7 +38,7 @@ class SqliteStore:
         self._path = Path(str(url.database))
 
     def dump(self, folder: Path, tell: Tell) -> Dump:
-        """Copy the database page by page out of one state; writers go on meanwhile."""
+        """Copy one snapshot of the database page by page. Writers are not blocked."""
         if not self._path.is_file():
             raise BackupRefused(f"Expected a database at {self._path}, but there is none.")
         path = folder / DUMPS[self.name]
@@ -60,34 +60,37 @@ class SqliteStore:
                 files=named_files(connection),
             )
 
-    def prove(self, dump: Path, folder: Path, tell: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
         """Verify the pages and the audit trail of a copy."""
         del folder
         with _alone(dump) as connection:
             _ensure_whole(connection)
-            return proof(connection, tell)[0]
+            return proof(connection, report_progress)[0]
 
     @contextmanager
     def target(self) -> Iterator[SqliteTarget]:
-        """Open the file as one to restore into."""
+        """Open the database file as the target of a restore."""
         self._path.parent.mkdir(parents=True, exist_ok=True)
         target = SqliteTarget(self._path)
         target.ensure_unused()
         yield target
 
-    def _copy(self, path: Path, tell: Tell) -> None:
+    def _copy(self, path: Path, report_progress: Tell) -> None:
         source = open_database(f"sqlite:///{self._path}")
         copy = sqlite3.connect(path)
         try:
             with source.connect() as connection, connection.begin():
-                connection.execute(text("SELECT count(*) FROM sqlite_master"))  # from here on one state is read
+                # This first read fixes the snapshot.
+                connection.execute(text("SELECT count(*) FROM sqlite_master"))
                 raw = connection.connection.driver_connection
                 assert isinstance(raw, sqlite3.Connection)
                 size = raw.execute("PRAGMA page_size").fetchone()[0]
                 raw.backup(
                     copy,
                     pages=_PAGES_AT_ONCE,
-                    progress=lambda _status, left, total: tell(_COPYING, (total - left) * size, total * size),
+                    progress=lambda _status, remaining, total: report_progress(
+                        _COPYING, (total - remaining) * size, total * size
+                    ),
                 )
             copy.execute("PRAGMA journal_mode = DELETE")  # one file, without a journal beside it
         finally:
@@ -108,20 +111,20 @@ class SqliteTarget:
                     self.is_empty = not connection.execute(text("SELECT count(*) FROM sqlite_master")).scalar_one()
             except OperationalError:
                 raise
-            except DatabaseError:  # damaged: what a backup is for
+            except DatabaseError:  # The file is corrupt, so a restore must be allowed to replace it.
                 self.is_empty, self.is_ours = False, True
 
     def ensure_unused(self) -> None:
         """Refuse a file that another process has open.
 
         Raises:
-            TargetInUse: One has.
+            TargetInUse: Another process has the file open.
         """
         if not self._path.exists():
             return
         connection = sqlite3.connect(self._path, timeout=_PATIENCE)
         try:
-            # Leaving the write-ahead log needs the file for oneself alone, and writes back what is in the log.
+            # Leaving WAL mode needs exclusive access to the file. It also writes the log back into the database.
             if connection.execute("PRAGMA journal_mode = DELETE").fetchone()[0] != "delete":
                 raise TargetInUse
         except sqlite3.OperationalError as error:
@@ -134,7 +137,7 @@ class SqliteTarget:
             connection.close()
 
     def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
-        """Prove the copy, then change the names: the old file stays beside the new one."""
+        """Verify the dump and rename it to the database's path. The old database is kept under another name."""
         with _alone(dump) as connection:
             if counts_of(connection) != dict(counts) or proof(connection, tell)[0].heads != audit.heads:
                 raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")
@@ -143,18 +146,21 @@ class SqliteTarget:
         old = self._path.with_name(f"{self._path.name}.before-restore-{stamp}")
         is_kept = self._path.exists() and not self.is_empty
         if is_kept:
-            os.link(self._path, old)  # under both names for a moment, so that there is always a database
-        for journal in _JOURNALS:  # a damaged database leaves them, and one that was taken away without them
-            left = Path(f"{self._path}{journal}")
-            if left.exists():
-                left.replace(f"{old}{journal}")
+            os.link(self._path, old)  # A hard link ensures that the path never lacks a database.
+        for journal in _JOURNALS:  # A corrupt or deleted database can leave its journals behind.
+            journal_path = Path(f"{self._path}{journal}")
+            if journal_path.exists():
+                journal_path.replace(f"{old}{journal}")
         dump.chmod(0o600)
         hand_over(dump, like=self._path if is_kept else self._path.parent)
         dump.replace(self._path)
         return f"The database that was there is kept as {old}." if is_kept else ""
 
     def _ensure_closed(self) -> None:
-        """Refuse a damaged file that another process has open: SQLite itself can say no more of it than that."""
+        """Refuse a corrupt file that another process has open.
+
+        SQLite reports only the corruption, so test its locks.
+        """
         import fcntl
 
         with self._path.open("r+b") as file:
@@ -166,7 +172,7 @@ class SqliteTarget:
 
 @contextmanager
 def _alone(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
-    """Open a file that nobody writes to, and leave it as it is."""
+    """Connect to a database file that nobody writes to, without changing the file."""
     engine = create_engine(f"sqlite:///{path}", poolclass=NullPool, module=sqlite3, connect_args={"timeout": timeout})
     try:
         with engine.connect() as connection:
@@ -176,6 +182,6 @@ def _alone(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
 
 
 def _ensure_whole(connection: Connection) -> None:
-    said = connection.execute(text("PRAGMA integrity_check(1)")).scalar_one()
-    if said != "ok":
-        raise NoBackup(f"Expected a sound database, but SQLite finds: {said}")
+    result = connection.execute(text("PRAGMA integrity_check(1)")).scalar_one()
+    if result != "ok":
+        raise NoBackup(f"Expected a sound database, but SQLite finds: {result}")

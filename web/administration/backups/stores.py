@@ -1,4 +1,4 @@
-"""What a backup asks of a kind of database: a dump in one state, the proof of it, and the way back."""
+"""The interface for dumping, verifying and restoring each kind of database, and shared helpers."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ class Dump:
     revision: str
     counts: Mapping[str, int]
     audit: AuditState
-    findings: tuple[AuditFinding, ...]  # the first ones
-    files: frozenset[str]  # SHA-256 of the uploaded files that it names
+    findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
+    files: frozenset[str]  # SHA-256 of the uploaded files that the database refers to
 
 
 class Store(Protocol):
-    """One kind of database, at one address."""
+    """The backup operations for one database."""
 
     name: str
 
@@ -42,19 +42,19 @@ class Store(Protocol):
         """Write a dump into a folder, while others go on writing to the database.
 
         Raises:
-            BackupRefused: There is no database of ours, or the programs for it are missing.
+            BackupRefused: There is no Saanphaen database, or its client programs are missing.
         """
         ...
 
-    def prove(self, dump: Path, folder: Path, tell: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
         """Verify the audit trail inside a dump."""
         ...
 
     def target(self) -> AbstractContextManager[Target]:
-        """Open the database as one to restore into.
+        """Open the database as the target of a restore.
 
         Raises:
-            TargetInUse: Somebody uses it.
+            TargetInUse: Another process is using the database.
         """
         ...
 
@@ -64,19 +64,19 @@ class Target(Protocol):
 
     @property
     def is_empty(self) -> bool:
-        """Whether it has no table at all."""
+        """Whether the database has no tables."""
         ...
 
     @property
     def is_ours(self) -> bool:
-        """Whether it is a database of Saanphaen."""
+        """Whether the database belongs to Saanphaen."""
         ...
 
     def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
-        """Put the dump in the place of what is there, whole or not at all; return what became of the old one.
+        """Replace the database with a dump atomically. Return a message about the old database if it was kept.
 
         Raises:
-            BackupRefused: It does not come out as it went in; what was there before is there still.
+            BackupRefused: The loaded data does not match the manifest. The old database is then unchanged.
         """
         ...
 
@@ -92,34 +92,37 @@ def counts_of(connection: Connection) -> dict[str, int]:
 
 
 def revision_of(connection: Connection) -> str | None:
-    """Name the revision of a database of ours; None for any other."""
+    """Return the schema revision of a Saanphaen database, or None for any other database."""
     tables = set(inspect(connection).get_table_names())
     if not {"alembic_version", "bpm_history", "bpm_process_instance"} <= tables:
         return None
     return connection.execute(text("SELECT version_num FROM alembic_version")).scalar_one_or_none()
 
 
-def proof(connection: Connection, tell: Tell) -> tuple[AuditState, tuple[AuditFinding, ...]]:
+def proof(connection: Connection, report_progress: Tell) -> tuple[AuditState, tuple[AuditFinding, ...]]:
     """Verify all chains as this connection sees them."""
-    found: list[AuditFinding] = []
-    broken = 0
+    findings: list[AuditFinding] = []
+    finding_count = 0
 
-    def note(finding: AuditFinding) -> None:
-        nonlocal broken
-        broken += 1
-        if broken <= MOST_TOLD:
-            found.append(finding)
+    def record_finding(finding: AuditFinding) -> None:
+        nonlocal finding_count
+        finding_count += 1
+        if finding_count <= MOST_TOLD:
+            findings.append(finding)
 
-    seen = verify_chains_of(connection, found=note, progress=lambda done, total: tell(VERIFYING, done, total))
-    state = AuditState(chains=seen.chains, lines=seen.lines, heads=seen.heads, verified=broken == 0)
-    return state, tuple(found)
+    summary = verify_chains_of(
+        connection, found=record_finding, progress=lambda done, total: report_progress(VERIFYING, done, total)
+    )
+    state = AuditState(chains=summary.chains, lines=summary.lines, heads=summary.heads, verified=finding_count == 0)
+    return state, tuple(findings)
 
 
 def named_files(connection: Connection) -> frozenset[str]:
     """Return the hashes of all uploaded files that the database names."""
-    there = inspect(connection).get_table_names()
-    asked = {
-        "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",  # that is in the database
+    tables = inspect(connection).get_table_names()
+    queries = {
+        # content is in the database
+        "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",
         "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
         "content_image": "SELECT DISTINCT sha256 FROM content_image",
         "site_photo": "SELECT sha256 FROM site_photo UNION SELECT small_sha256 FROM site_photo",
@@ -127,11 +130,11 @@ def named_files(connection: Connection) -> frozenset[str]:
         "approval_file": "SELECT DISTINCT sha256 FROM approval_file",
     }
     return frozenset(
-        found for name, query in asked.items() if name in there for found in connection.scalars(text(query))
+        sha256 for name, query in queries.items() if name in tables for sha256 in connection.scalars(text(query))
     )
 
 
 def sha256_of(path: Path) -> str:
     """Hash a file."""
-    with path.open("rb") as opened:
-        return hashlib.file_digest(opened, "sha256").hexdigest()
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()

@@ -1,4 +1,4 @@
-"""What an administrator does first in an installation in which nothing has begun."""
+"""The page that guides an administrator through setting up a new installation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for this package, which give the expected response of each route for each role."""
 
 from __future__ import annotations
 
@@ -17,4 +17,4 @@ ROUTES: Final = under(
     "administration",
     Route("GET", "first_steps.index", _l("Initial set-up"), page_lines(ADMINISTRATORS)),
     Route("POST", "first_steps.colleague", _l("Invite the first colleague"), page_lines(ADMINISTRATORS)),
-)  # fmt: skip
+)

@@ -97,8 +97,8 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
         session, now, position = uow.session, uow.now, planner_of(self.unit)
         person = register_person(session, self.name).id
         appoint(session, person, position, start=first_today(session, position, person, now), actor=uow.actor, now=now)
-        found = find_invitees(session, now=now, persons=[person])
-        admitted = invite(session, found, now=now, settings=account_settings(session), made_by=own_account(uow))
+        invitees = find_invitees(session, now=now, persons=[person])
+        admitted = invite(session, invitees, now=now, settings=account_settings(session), made_by=own_account(uow))
         keep_acts(uow, [person], Deed.INVITED_BY_SLIP, by=uow.actor.id)
         return admitted
 
@@ -110,8 +110,8 @@ def add_colleague(name: str) -> str:
 
 
 def _slip_page(_command: AddFirstColleague, admitted: list[Admission]) -> str:
-    for each in admitted:
-        note("invited", account=each.account_id, by=current_user.account_id, way="paper")
+    for admission in admitted:
+        note("invited", account=admission.account_id, by=current_user.account_id, way="paper")
     return slips_page(admitted, template="first_steps/slip.html")
 
 
@@ -125,18 +125,18 @@ presents(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """How far an installation is."""
+    """The counts that show how far the set-up of an installation has progressed."""
 
     people: int
     accounts: int
     uninvited: int
-    offices: int  # that plans ask for data
-    offices_at: str  # the province that has offices, where it is the only one; else the country
+    offices: int  # the number of offices that must supply data for plans
+    offices_at: str  # the province of those offices if there is only one, or else the nation
     has_cycle: bool
 
     @property
     def next(self) -> str:
-        """Return the step that comes now; empty when all are done."""
+        """The next set-up step, or an empty string when all are done."""
         if self.people <= 1:  # the administrator, who came with the installation
             return "people"
         if self.accounts <= 1:
@@ -147,7 +147,7 @@ class Standing:
 @blueprint.get("/first-steps")
 @requires_role("system_admin")
 def index() -> str | Response:
-    """Show the steps with what is done of them; a chosen province leads to its list of people."""
+    """Show the set-up steps and their progress. If a province was chosen, redirect to its staff list."""
     province = request.args.get("province", "")
     if province in provinces():
         return redirect(url_for("staffing.list_form", province=province), code=303)
@@ -167,7 +167,7 @@ def colleague() -> str | tuple[str, int] | Response:
     return saved.result if saved else (_unit_page(form), form.status)
 
 
-def _unit_page(refused: ColleagueForm | None = None) -> str:
+def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
     site = composition().settings.site_url or request.url_root
     with reading() as read:
         unit, form = own_unit(), colleague_form(read)
@@ -177,7 +177,7 @@ def _unit_page(refused: ColleagueForm | None = None) -> str:
             unit=unit,
             name=area_name(unit),
             province=unit if unit in provinces() else lead_of(unit),
-            form=refused or form,
+            form=rejected_form or form,
             here_only=site if opens_here_only(site) else "",
             standing=_standing(read.session, count_invitees(read.session, now=read.now)),
             has_plan=read.session.scalar(select(in_force.exists())),
@@ -198,13 +198,13 @@ def _national_page() -> str:
 
 def _standing(session: Session, uninvited: int) -> Standing:
     parents = select(Unit.parent).where(Unit.owes_data, Unit.closed_at.is_(None)).distinct().limit(2)
-    homes = [home for home in session.scalars(parents) if home in provinces()]
+    province_codes = [code for code in session.scalars(parents) if code in provinces()]
     return Standing(
         people=session.scalar(select(func.count()).select_from(Person)) or 0,
         accounts=session.scalar(select(func.count()).select_from(Account)) or 0,
         uninvited=uninvited,
         offices=session.scalar(select(func.count()).select_from(Unit).where(Unit.owes_data, Unit.closed_at.is_(None)))
         or 0,
-        offices_at=homes[0] if len(homes) == 1 else NATION,
+        offices_at=province_codes[0] if len(province_codes) == 1 else NATION,
         has_cycle=any_cycle(session),
     )

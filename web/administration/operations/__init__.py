@@ -1,4 +1,4 @@
-"""What is stuck, for administrators: see it, repair it, let it go on; and whether the workers live."""
+"""Pages on which administrators view and repair incidents, and check the health of the workers."""
 
 from __future__ import annotations
 

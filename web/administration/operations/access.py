@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for this package, which give the expected response of each route for each role."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ ROUTES: Final = (
         "everybody",
         Route("GET", "health.healthz", _l("System health check"), page_lines(EVERYBODY)),
         Route(
-            "GET", "metrics.show", _l("System metrics (with a token, or from this machine only)"),
+            "GET",
+            "metrics.show",
+            _l("System metrics (with a token, or from this machine only)"),
             page_lines(EVERYBODY),
         ),
     ),
@@ -34,7 +36,9 @@ ROUTES: Final = (
         Route("GET", "operations.asked_acts", _l("List pending approvals"), page_lines(OVERSEERS)),
         Route("POST", "operations.found_acts", _l("Search approval requests"), page_lines(OVERSEERS)),
         Route(
-            "GET", "operations.asked_act", _l("View an approval request"),
+            "GET",
+            "operations.asked_act",
+            _l("View an approval request"),
             managed_lines(who=OVERSEERS),
         ),
         Route("POST", "operations.answer_act", _l("Approve, reject or withdraw a request"), managed_lines()),
@@ -44,4 +48,4 @@ ROUTES: Final = (
         Route("POST", "operations.resolve", _l("Close an incident"), managed_lines()),
         Route("POST", "operations.repair", _l("Repair the data of a case"), managed_lines()),
     ),
-)  # fmt: skip
+)

@@ -1,7 +1,7 @@
 """The pages on which a second administrator lists, reviews and answers change requests.
 
-The review tries the request, to show the approver what it changes or why it can no longer be approved. It builds the
-before-and-after tables for one page at a time.
+The review does a dry run of the request, to show the approver what it changes or why it can no longer be approved. It
+builds the before-and-after tables for one page at a time.
 """
 
 from __future__ import annotations
@@ -76,96 +76,105 @@ class Table(NamedTuple):
 
 def tables_of(read: Reading, overview: Overview) -> tuple[list[Table], Page]:
     """Return the tables of the requested page. Long routine sections start collapsed on the first page."""
-    everything = [(section, row) for section, rows in overview.sections.items() for row in rows]
-    page = offset_page("page", len(everything), size=ROWS_OF_PAGE)
+    section_rows = [(section, row) for section, rows in overview.sections.items() for row in rows]
+    page = offset_page("page", len(section_rows), size=ROWS_OF_PAGE)
     tables = []
-    for section, pairs in groupby(page.slice(everything), key=lambda pair: pair[0]):
+    for section, pairs in groupby(page.slice(section_rows), key=lambda pair: pair[0]):
         rows = [row for _section, row in pairs]
-        marked = [_mark(row, words) for row, words in zip(rows, translate_rows(read, rows), strict=True)]
+        marked = [_mark(row, translated) for row, translated in zip(rows, translate_rows(read, rows), strict=True)]
         is_collapsed = section.routine and page.number == 1 and len(rows) > _MAX_OPEN_ROUTINE_ROWS
         tables.append(Table(section, marked, not is_collapsed))
     return tables, page
 
 
-def _mark(row: Difference, words: Row) -> MarkedRow:
+def _mark(row: Difference, translated: Row) -> MarkedRow:
     if row.before and row.after:
-        return MarkedRow(words.item, *redline(words.before, words.after))
-    return MarkedRow(words.item, [(words.before, True)] if row.before else [], [(words.after, False)])
+        return MarkedRow(translated.item, *redline(translated.before, translated.after))
+    return MarkedRow(translated.item, [(translated.before, True)] if row.before else [], [(translated.after, False)])
 
 
 @dataclass(slots=True)
 class Review:
-    """What the page of a request shows."""
+    """The result of reviewing a change request, for display on its page."""
 
     command: ChangeCommand[Any] | None  # None for a form from an earlier release that is closed or no longer valid
     rows: Sequence[Difference]
     outdated: str = ""  # why it cannot be approved
-    is_unchecked: bool = False  # it waits, but is too large to check for a page view
+    is_unchecked: bool = False  # the request is pending, but too large to check on a page view
 
 
 def review(asked: ChangeRequest) -> Review:
     """Return the before and after of a request. A waiting request is tried in a transaction that is rolled back."""
-    found = Review(command_of(asked) if asked.kind else None, read_differences(asked.differences))
-    found.is_unchecked = asked.is_waiting and len(found.rows) > MAX_RECHECKED_ROWS
-    if asked.is_waiting and not found.is_unchecked:
+    result = Review(command_of(asked) if asked.kind else None, read_differences(asked.differences))
+    result.is_unchecked = asked.is_waiting and len(result.rows) > MAX_RECHECKED_ROWS
+    if asked.is_waiting and not result.is_unchecked:
         try:
-            with trying() as trial:
-                found.command, found.rows = changes.review(trial, asked)
-                changes.rehearse(trial, found.command, asked)
+            with trying() as dry_run:
+                result.command, result.rows = changes.review(dry_run, asked)
+                changes.rehearse(dry_run, result.command, asked)
         except (DomainError, EngineError) as error:
-            found.outdated = why_outdated(found.command, error)
-    return found
+            result.outdated = why_outdated(result.command, error)
+    return result
 
 
 def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | EngineError) -> str:
     """Return the message for an error that prevents approval. A temporary database error is raised again."""
     if isinstance(error, ConcurrentUpdate | DatabaseUnavailable):
         raise error
-    own = presentation_of(command.kind).refusal if command is not None else None
+    custom_refusal = presentation_of(command.kind).refusal if command is not None else None
     is_general = isinstance(error, RequestOutdated | changes.RequesterNotAuthorized)
-    words = own(error) if own is not None and isinstance(error, DomainError) and not is_general else ""
-    return str(words or refusal_of(error, HTTPStatus.CONFLICT).words)
+    message = (
+        custom_refusal(error)
+        if custom_refusal is not None and isinstance(error, DomainError) and not is_general
+        else ""
+    )
+    return str(message or refusal_of(error, HTTPStatus.CONFLICT).words)
 
 
 @blueprint.get("/approvals")
 @oversees
 def asked_acts() -> str:
-    """List what was asked for, the newest first."""
+    """List the change requests, newest first."""
     return _list(request.args, "")
 
 
 @blueprint.post("/approvals")
 @oversees
 def found_acts() -> str:
-    """List what has some words; sent as a form, because names do not belong into an address."""
+    """Search the change requests by text. This uses POST to keep people's names out of URLs."""
     return _list(request.form, tidy(request.form.get("text", ""))[:LONGEST])
 
 
 @blueprint.get("/approvals/<int:number>")
 @oversees
 def asked_act(number: int) -> str:
-    """Show what somebody asks for."""
+    """Show one change request."""
     return _show(number)
 
 
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
 @requires_role(ADMINISTRATOR)
 def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
-    """Do what was asked for, refuse it with a reason, or take it back."""
+    """Approve a change request, reject it with a reason, or withdraw it."""
     state, note = RequestState(answer), request.form.get("note", "").strip()
     with reading() as read:
-        asked = get_change(read.session, number)
-        may = may_approve_repair(read, asked.asked_by)
-    outdated = review(asked).outdated if state is RequestState.REFUSED and request.form.get("outdated") else ""
-    if state is RequestState.REFUSED and asked.is_waiting and not outdated and (problem := reason_problem(note)):
+        change_request = get_change(read.session, number)
+        may_approve = may_approve_repair(read, change_request.asked_by)
+    outdated = review(change_request).outdated if state is RequestState.REFUSED and request.form.get("outdated") else ""
+    if (
+        state is RequestState.REFUSED
+        and change_request.is_waiting
+        and not outdated
+        and (problem := reason_problem(note))
+    ):
         return _show(number, note=note, problem=problem), 422
-    if state is RequestState.APPROVED and not may:
+    if state is RequestState.APPROVED and not may_approve:
         return _show(
             number, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
         if state is RequestState.APPROVED:
-            return _approve(asked)
+            return _approve(change_request)
         if outdated:
             return _close_outdated(number, outdated)
         transact(lambda uow: close(uow, number, state, note=note))
@@ -179,35 +188,41 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     return redirect(url_for("operations.asked_acts"), code=303)
 
 
-def _list(asked: MultiDict[str, str], text: str) -> str:
-    every, before = asked.get("all") == "1", int_cursor("before", asked)
+def _list(parameters: MultiDict[str, str], text: str) -> str:
+    show_all, before = parameters.get("all") == "1", int_cursor("before", parameters)
     with reading() as read:
-        found = find_changes(read.session, waiting=not every, text=text, before=before, limit=ACTS_OF_PAGE + 1)
-        shown, pagination = cursor_page("before", found, ACTS_OF_PAGE, lambda one: one.id)
+        change_requests = find_changes(
+            read.session, waiting=not show_all, text=text, before=before, limit=ACTS_OF_PAGE + 1
+        )
+        page_requests, pagination = cursor_page("before", change_requests, ACTS_OF_PAGE, lambda change: change.id)
         return render_template(
             "operations/asked_acts.html",
-            found=shown,
+            found=page_requests,
             pagination=pagination,
             repairs=[] if text or before else waiting_repairs(read),
             proposals=[] if text or before else waiting_proposals(read),
-            every=every,
+            every=show_all,
             text=text,
             longest=LONGEST,
             names=directory().names_then(
-                read.session, {who or "" for one in found for who in (one.asked_by, one.answered_by)}
+                read.session,
+                {person_id or "" for change in change_requests for person_id in (change.asked_by, change.answered_by)},
             ),
             action_of=action_of,
         )
 
 
-def _approve(asked: ChangeRequest) -> str | Response | tuple[str, int]:
+def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     """Apply a request, or close it as outdated. A result that is shown only once, such as a slip, is the response."""
-    number, command = asked.id, command_of(asked) if asked.kind else review(asked).command
-    page = url_for("operations.asked_act", number=number)
+    number, command = (
+        change_request.id,
+        command_of(change_request) if change_request.kind else review(change_request).command,
+    )
+    page_url = url_for("operations.asked_act", number=number)
     presentation = presentation_of(command.kind if command is not None else "")
-    if asked.is_waiting and presentation.needs_proof and not current_user.confirmed:
+    if change_request.is_waiting and presentation.needs_proof and not current_user.confirmed:
         flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
-        return redirect(url_for("own_password.confirm", next=page), code=303)
+        return redirect(url_for("own_password.confirm", next=page_url), code=303)
     try:
         outcome = transact(lambda uow: approve(uow, number, seen=request.form.get("seen", "")))
     except RequestAnswered:
@@ -218,12 +233,12 @@ def _approve(asked: ChangeRequest) -> str | Response | tuple[str, int]:
         return _close_outdated(number, why_outdated(command, error))
     if presentation.done is None:
         flash(_("Approved and applied."), "done")
-        return redirect(page, code=303)
-    return presentation.done(command, outcome.result) or redirect(page, code=303)
+        return redirect(page_url, code=303)
+    return presentation.done(command, outcome.result) or redirect(page_url, code=303)
 
 
-def _close_outdated(number: int, why: str) -> Response:
-    transact(lambda uow: close(uow, number, RequestState.OUTDATED, note=why))
+def _close_outdated(number: int, reason: str) -> Response:
+    transact(lambda uow: close(uow, number, RequestState.OUTDATED, note=reason))
     flash(
         _(
             "The request is out of date, so nothing was changed. The requester has been notified and can submit "
@@ -236,27 +251,29 @@ def _close_outdated(number: int, why: str) -> Response:
 
 def _show(number: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
-        asked = get_change(read.session, number)
-    found = review(asked)
-    overview = overview_of(found.command, found.rows)
+        change_request = get_change(read.session, number)
+    result = review(change_request)
+    overview = overview_of(result.command, result.rows)
     with reading() as read:
         tables, page = tables_of(read, overview)
         return render_template(
             "operations/asked_act.html",
             page=page,
             may_answer=opens("operations.answer_act"),
-            outdated=found.outdated,
-            asked=asked,
-            title=action_of(asked),
-            heading=title_of(read, found.command, found.rows) if found.command else asked.says.partition("\n")[0],
+            outdated=result.outdated,
+            asked=change_request,
+            title=action_of(change_request),
+            heading=title_of(read, result.command, result.rows)
+            if result.command
+            else change_request.says.partition("\n")[0],
             overview=overview,
             tables=tables,
-            is_unchecked=found.is_unchecked,
-            reason=getattr(found.command, "reason", ""),
-            seen=fingerprint(found.rows),
-            names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or ""}),
-            may_approve=may_approve_repair(read, asked.asked_by),
-            is_own=asked.asked_by == current_user.person_id,
+            is_unchecked=result.is_unchecked,
+            reason=getattr(result.command, "reason", ""),
+            seen=fingerprint(result.rows),
+            names=directory().names_then(read.session, {change_request.asked_by, change_request.answered_by or ""}),
+            may_approve=may_approve_repair(read, change_request.asked_by),
+            is_own=change_request.asked_by == current_user.person_id,
             note=note,
             problem=problem,
         )

@@ -1,4 +1,4 @@
-"""The page of the machinery, and the watch over the workers that every page of an administrator keeps."""
+"""The system health page, and the banner that warns administrators on every page when no worker is running."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ from workflows.organization.roles import ADMINISTRATOR
 @blueprint.get("/operations/health")
 @requires_role(ADMINISTRATOR)
 def health() -> str:
-    """Show the workers, what waits for them, what nobody tries any more, the last good backup and the next."""
+    """Show the workers, their backlogs, the abandoned work, and the last and next backups."""
     with reading() as read:
-        signs = read_vital_signs(read)
+        status = read_vital_signs(read)
         now = read.now
     settings = composition().settings
     folder = settings.backup_dir
-    following = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
+    next_backup_at = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
     return render_template(
-        "operations/health.html", signs=signs, backup=last_good(folder), following=following, now=now
+        "operations/health.html", signs=status, backup=last_good(folder), following=next_backup_at, now=now
     )
 
 
@@ -35,14 +35,14 @@ def health() -> str:
 @concerns_role(ADMINISTRATOR)
 @background
 def watch() -> str:
-    """Answer the banner that says that no worker lives; empty while one does. Pages ask for it by themselves."""
-    administrator = next(held for held in current_user.capacities if administers(held.groups))
+    """Render the banner that warns that no worker is running, or nothing if one is. Pages poll this URL."""
+    administrator = next(capacity for capacity in current_user.capacities if administers(capacity.groups))
     with reading() as read:
-        silent, seen = silent_since(read.session, read.now)
+        silent, last_seen_at = silent_since(read.session, read.now)
         return render_template(
             "operations/_watch.html",
             silent=silent,
-            seen=seen,
+            seen=last_seen_at,
             how_to_start=how_to_start_a_worker(composition().settings),
             administrator=administrator,
         )

@@ -1,4 +1,4 @@
-"""`/healthz`: whether people can work, for load balancers; and whether what falls due is done, for monitoring."""
+"""The `/healthz` endpoint. Load balancers use it to check the web server, and monitoring to check the workers."""
 
 from __future__ import annotations
 
@@ -22,37 +22,37 @@ _SILENT: Final = "worker_silent"
 @blueprint.get("/healthz")
 @public
 def healthz() -> Response:
-    """Answer 200 while the database can be read, else 503 with the reason; nothing about anybody.
+    """Return 200 while the database is readable, or else 503 with the reason. No personal data is included.
 
-    Beside a silent worker, or a database that takes no changes, the pages are still of use, so that these make the
-    answer `degraded` only; monitoring asks `/healthz?worker=required`, which answers 503 then.
+    The web interface is still useful without a worker or with a read-only database, so those cases only set the status
+    to `degraded`. Monitoring requests `/healthz?worker=required`, which returns 503 for them too.
     """
     try:
         with reading() as read:
             workers, now, due = look(read.session, read.now), read.now, read.jobs.earliest_due()
-            only_reads = is_read_only(read.session.connection())
+            read_only = is_read_only(read.session.connection())
     except DatabaseUnavailable as error:
         return _answer({"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"})
-    except DBAPIError:  # such as a table of ours that is missing
+    except DBAPIError:  # for example, a missing table
         return _answer({"status": "unavailable", "reason": "database_unreachable"})
     age = round(workers[0].silence.total_seconds()) if workers else None
     alive = any(worker.lives for worker in workers)
-    told: dict[str, object] = {
+    body: dict[str, object] = {
         "status": "ok",
-        "database": "read_only" if only_reads else "ok",
+        "database": "read_only" if read_only else "ok",
         "worker": {"heartbeat_age_seconds": age, "alive": alive},
         "oldest_due_seconds": max(0, round((now - due).total_seconds())) if due is not None else 0,
     }
-    if only_reads or not alive:
-        told |= {"status": "degraded", "reason": "database_read_only" if only_reads else _SILENT}
+    if read_only or not alive:
+        body |= {"status": "degraded", "reason": "database_read_only" if read_only else _SILENT}
         if request.args.get("worker") == "required":
-            told["status"] = "unavailable"
-    return _answer(told)
+            body["status"] = "unavailable"
+    return _answer(body)
 
 
 def _answer(told: dict[str, object]) -> Response:
-    answer = jsonify(told)
+    response = jsonify(told)
     if told["status"] == "unavailable":
-        answer.status_code = HTTPStatus.SERVICE_UNAVAILABLE
-        answer.headers["Retry-After"] = RETRY_AFTER
-    return answer
+        response.status_code = HTTPStatus.SERVICE_UNAVAILABLE
+        response.headers["Retry-After"] = RETRY_AFTER
+    return response

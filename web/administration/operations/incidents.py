@@ -1,4 +1,4 @@
-"""What is stuck, in words: each with its plan and step; the jobs that are tried again; whether the workers live."""
+"""Collects the data of the incidents page: open incidents, jobs being retried and the state of the workers."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ from workflows.processes.bindings.missing_steps import missing_step_in
 
 STUCK_OF_PAGE: Final = 25
 JOBS_SHOWN: Final = 20
-_EMPTY: Final = re.compile(r"`([^`]+)` \(position \d+\)")  # as the engine lists what is “without a value”
+# matches each name that the engine reports as “without a value”
+_EMPTY: Final = re.compile(r"`([^`]+)` \(position \d+\)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,19 +34,19 @@ class StuckLine:
     incident: Incident
     instance: Instance | None
     subject: Subject | None
-    title: str  # what the plan, or else the run, is called
+    title: str  # the title of the plan, or else of the instance
     step: str
     trouble: str
 
     @property
     def can_retry(self) -> bool:
-        """Tell whether there is something to try again."""
+        """Whether the incident has a job that can be retried."""
         return self.incident.job_id is not None
 
 
 @dataclass(frozen=True, slots=True)
 class RetriedLine:
-    """A job whose last attempt failed and that is tried again by itself."""
+    """A job whose last attempt failed and that will be retried automatically."""
 
     job: Job
     title: str
@@ -54,10 +55,10 @@ class RetriedLine:
 
 @dataclass(frozen=True, slots=True)
 class Engine:
-    """Whether what falls due is done."""
+    """The state of the workers and their job queue. `last_sign` is the time of the latest heartbeat."""
 
     last_sign: dt.datetime | None
-    workers: int  # that have told of themselves lately
+    workers: int  # the number of workers with a recent heartbeat
     due: int  # jobs that should have run by now
     next_due: dt.datetime | None
     is_silent: bool
@@ -65,7 +66,7 @@ class Engine:
 
 @dataclass(frozen=True, slots=True)
 class StuckPage:
-    """Everything that the list shows."""
+    """The data that the incidents page shows."""
 
     lines: Sequence[StuckLine]
     total: int
@@ -76,11 +77,11 @@ class StuckPage:
 
 
 def read_stuck(read: Reading, *, after: int | None) -> StuckPage:
-    """Return the open incidents, the newest first, with the state of the machinery."""
-    found = read.incidents.find(limit=STUCK_OF_PAGE + 1, after=after)
-    shown, pagination = cursor_page("after", found, STUCK_OF_PAGE, lambda incident: incident.id)
+    """Return a page of open incidents, newest first, with the state of the workers."""
+    incidents = read.incidents.find(limit=STUCK_OF_PAGE + 1, after=after)
+    page_incidents, pagination = cursor_page("after", incidents, STUCK_OF_PAGE, lambda incident: incident.id)
     return StuckPage(
-        lines=stuck_lines(read, shown),
+        lines=stuck_lines(read, page_incidents),
         total=read.incidents.count(),
         pagination=pagination,
         retried=_retried(read),
@@ -94,11 +95,11 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
     ids = {incident.instance_id for incident in incidents if incident.instance_id}
     instances = {instance_id: read.instances.get(instance_id) for instance_id in ids}
     subjects = _subjects(read, list(instances.values()))
-    lines = []
+    rows = []
     for incident in incidents:
         instance = instances.get(incident.instance_id or "")
         subject = subjects.get((instance.business_key or "") if instance else "")
-        lines.append(
+        rows.append(
             StuckLine(
                 incident,
                 instance,
@@ -108,11 +109,11 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
                 _trouble(read, instance, incident),
             )
         )
-    return lines
+    return rows
 
 
 def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
-    """Return what is wrong, with the values that were found empty as their forms call them."""
+    """Describe an incident's cause, naming any empty variables by the labels of their form fields."""
     if name := missing_step_in(incident.message):
         advice: str = _(
             "This case has not passed the step “%(name)s”, which its record needs. Correct the diagram and migrate the"
@@ -120,11 +121,11 @@ def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> st
             name=translated(name),
         )
         return advice
-    empty = _EMPTY.findall(incident.message)
-    if instance is None or not empty:
+    empty_variables = _EMPTY.findall(incident.message)
+    if instance is None or not empty_variables:
         return trouble_of(incident)
     values = RunValues.of(read, instance)
-    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty))
+    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty_variables))
     return " ".join((trouble_of(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
 
 
@@ -132,12 +133,12 @@ def _retried(read: Reading) -> list[RetriedLine]:
     jobs = [job for job in read.jobs.find(troubled=True, limit=JOBS_SHOWN) if job.state is not JobState.FAILED]
     instances = {job.instance_id: read.instances.get(job.instance_id) for job in jobs if job.instance_id}
     subjects = _subjects(read, list(instances.values()))
-    lines = []
+    rows = []
     for job in jobs:
         instance = instances.get(job.instance_id or "")
         subject = subjects.get((instance.business_key or "") if instance else "")
-        lines.append(RetriedLine(job, _title(read, instance, subject), _step(read, instance, job.element_id)))
-    return lines
+        rows.append(RetriedLine(job, _title(read, instance, subject), _step(read, instance, job.element_id)))
+    return rows
 
 
 def _engine(read: Reading) -> Engine:

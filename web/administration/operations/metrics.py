@@ -1,4 +1,4 @@
-"""`/metrics`: the state of the machinery for Prometheus; no personal data, and no label whose values grow."""
+"""The `/metrics` endpoint for Prometheus. It has no personal data, and every label has a fixed set of values."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ _PASSED_ON: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
 @blueprint.get("/metrics")
 @public
 def show() -> Response:
-    """Answer whoever has the token of the installation; without one set, this machine alone. Others find no page."""
+    """Return the metrics to clients with the token, or to local clients if no token is set. Others get 404."""
     if not _may_read():
         abort(404)
     with reading() as read:
-        signs = read_vital_signs(read)
+        status = read_vital_signs(read)
     from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
-    return Response(generate_latest(registry_of(signs)), content_type=CONTENT_TYPE_LATEST)
+    return Response(generate_latest(registry_of(status)), content_type=CONTENT_TYPE_LATEST)
 
 
-def registry_of(signs: VitalSigns) -> CollectorRegistry:
-    """Return the gauges: made anew for each answer, so that every web process says the same."""
+def registry_of(status: VitalSigns) -> CollectorRegistry:
+    """Build the gauges. They are created for each request, so that all web processes report the same values."""
     from prometheus_client import CollectorRegistry, Gauge
 
     registry = CollectorRegistry()
@@ -41,28 +41,28 @@ def registry_of(signs: VitalSigns) -> CollectorRegistry:
     def gauge(name: str, text: str, value: float) -> None:
         Gauge(f"saanphaen_{name}", text, registry=registry).set(value)
 
-    gauge("workers_alive", "Workers that have told of themselves lately.", signs.alive)
-    if signs.silence is not None:
-        age = signs.silence.total_seconds()
+    gauge("workers_alive", "Workers that have told of themselves lately.", status.alive)
+    if status.silence is not None:
+        age = status.silence.total_seconds()
         gauge("worker_heartbeat_age_seconds", "Seconds since a worker last told of itself.", age)
     due = Gauge("saanphaen_due", "Work that is due and not done.", ["kind"], registry=registry)
     oldest = Gauge(
         "saanphaen_due_oldest_seconds", "Seconds that the oldest due work has waited.", ["kind"], registry=registry
     )
-    for kind, backlog in signs.backlogs.items():
+    for kind, backlog in status.backlogs.items():
         due.labels(kind).set(backlog.count)
-        oldest.labels(kind).set(backlog.age(signs.now))
+        oldest.labels(kind).set(backlog.age(status.now))
     dead = Gauge("saanphaen_given_up", "What waits for an administrator.", ["kind"], registry=registry)
-    dead.labels("incidents").set(signs.stuck)
-    dead.labels("deliveries").set(signs.dead_deliveries)
+    dead.labels("incidents").set(status.stuck)
+    dead.labels("deliveries").set(status.dead_deliveries)
     return registry
 
 
 def _may_read() -> bool:
     token = composition().settings.metrics_token
     if token:
-        given = request.headers.get("Authorization", "").removeprefix("Bearer ")
-        return hmac.compare_digest(given.encode(errors="replace"), token.encode())
-    # Behind a proxy that nobody has named as trusted, everybody seems to ask from this machine.
-    passed_on = not composition().settings.trusted_proxies and any(name in request.headers for name in _PASSED_ON)
-    return request.remote_addr in LOOPBACK and not passed_on
+        sent_token = request.headers.get("Authorization", "").removeprefix("Bearer ")
+        return hmac.compare_digest(sent_token.encode(errors="replace"), token.encode())
+    # Behind a proxy that is not configured as trusted, every request appears to come from this machine.
+    is_proxied = not composition().settings.trusted_proxies and any(name in request.headers for name in _PASSED_ON)
+    return request.remote_addr in LOOPBACK and not is_proxied

@@ -1,4 +1,4 @@
-"""The workers' signs of life (web_worker), and the verifications of the audit trail (web_audit_run)."""
+"""The tables for the workers' heartbeats (web_worker) and the audit log's verifications (web_audit_run)."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.core.database.columns import BIG, Key, Moment, Txt
 
 
 class WorkerSign(Base):
-    """One worker process; rows of those that have gone are taken away after a day."""
+    """The latest heartbeat of one worker process. A row is deleted after a day without a heartbeat."""
 
     __tablename__ = "web_worker"
 
@@ -35,4 +35,4 @@ class AuditRun(Base):
     ended_at: Mapped[Moment | None]
     done: Mapped[int] = mapped_column(BIG)
     total: Mapped[int] = mapped_column(BIG)
-    result: Mapped[Txt]  # JSON; empty until it is there, and where it broke off
+    result: Mapped[Txt]  # JSON; empty until the verification ends, and if it was interrupted

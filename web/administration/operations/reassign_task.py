@@ -1,4 +1,4 @@
-"""A task that reaches nobody is given to a position or a person, or back to the position that its step names."""
+"""Reassigns a task that nobody can do to a position or a person, or releases it to its step's own position."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ from workflows.processes.deploy_rules.required_steps import lawful_steps
 
 @dataclass(frozen=True, slots=True)
 class GivePage:
-    """The task, and what was chosen for it; `own` are the positions of its step, where the organisation has them."""
+    """The task to reassign and the administrator's choices.
+
+    `own` holds the titles of the step's own positions, if they exist in the organisation.
+    """
 
     run: Instance
     title: str
     task: Unattended | None
     own: str
-    is_reserved: bool  # a body decides there, or the law asks for it: no administrator says who does it
+    is_reserved: bool  # a body's decision or a legally required step, which administrators cannot reassign
     position: Lookup
     person: Lookup
     reason: str
@@ -41,14 +44,14 @@ class GivePage:
 
     @property
     def searched(self) -> bool:
-        """Whether the page was sent for searching only."""
+        """Whether the form was submitted only to search for a position or person."""
         return self.position.searched or self.person.searched
 
 
 @blueprint.get("/operations/runs/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
 def choose_doer(instance_id: str) -> str:
-    """Ask who is to do a task that reaches nobody, and why."""
+    """Show the form for choosing a new assignee and giving a reason."""
     with reading() as read:
         return render_template("operations/give.html", page=_read(read, instance_id))
 
@@ -56,7 +59,7 @@ def choose_doer(instance_id: str) -> str:
 @blueprint.post("/operations/runs/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
 def give(instance_id: str) -> tuple[str, int] | Response:
-    """Give the task to whoever was chosen."""
+    """Reassign the task to the chosen position or person."""
     with reading() as read:
         page, position = _read(read, instance_id), ""
         if page.task is not None and not page.own:
@@ -72,43 +75,52 @@ def give(instance_id: str) -> tuple[str, int] | Response:
 
 
 def _read(read: Reading, instance_id: str) -> GivePage:
-    run, typed = read.instances.get(instance_id), request.form.to_dict(flat=False)
-    found = unattended_in(read, instance_id, demo=composition().settings.demo)
-    asked = request.args.get("task")
-    task = next((one for one in found if one.task_id == asked and (one.persons or not one.exists)), None)
-    own = directory().group_titles(read.session, task.groups).values() if task and task.exists else ()
-    reserved = BodiesDecide(lawful_steps).tasks(read.deployments.process(run.definition_id))
-    unit = str(run.variables.get(UNIT) or NATION)
-    homes = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
+    instance, form_data = read.instances.get(instance_id), request.form.to_dict(flat=False)
+    tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
+    task_id = request.args.get("task")
+    task = next(
+        (
+            candidate
+            for candidate in tasks
+            if candidate.task_id == task_id and (candidate.persons or not candidate.exists)
+        ),
+        None,
+    )
+    position_titles = directory().group_titles(read.session, task.groups).values() if task and task.exists else ()
+    reserved = BodiesDecide(lawful_steps).tasks(read.deployments.process(instance.definition_id))
+    unit = str(instance.variables.get(UNIT) or NATION)
+    nearby_units = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
     return GivePage(
-        run,
-        title_of(read, run),
+        instance,
+        title_of(read, instance),
         task,
-        ", ".join(own),
+        ", ".join(position_titles),
         task is not None and read.tasks.get(task.task_id).element_id in reserved,
-        look_up(Positions(read, homes=homes), "position", typed, label=_("Position")),
-        look_up(anybody(read, near=homes), "person", typed, label=_("Person")),
+        look_up(Positions(read, homes=nearby_units), "position", form_data, label=_("Position")),
+        look_up(anybody(read, near=nearby_units), "person", form_data, label=_("Person")),
         request.form.get("reason", "").strip(),
     )
 
 
 def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
-    """Return the page with what is wrong, and the position that gets the task where nothing is."""
+    """Return the page with its error messages, and the position to assign, which is empty if there are errors."""
     if page.searched or page.is_reserved:
         return page, ""
     page = replace(page, wrong_reason=reason_problem(page.reason))
     position = page.position.chosen.code if page.position.chosen else ""
     if page.person.chosen is not None:
-        held = [one.position for one in capacities_of(read.session, page.person.chosen.code, read.now)]
-        position = position or min(held, key=lambda one: split_group(one)[0] in WITHOUT_TASKS, default="")
-        if position not in held:
-            wrong = _("This person is in no position, or not in the chosen one. Choose another.")
-            page = replace(page, person=replace(page.person, wrong=wrong))
+        held_positions = [
+            capacity.position for capacity in capacities_of(read.session, page.person.chosen.code, read.now)
+        ]
+        position = position or min(held_positions, key=lambda code: split_group(code)[0] in WITHOUT_TASKS, default="")
+        if position not in held_positions:
+            message = _("This person is in no position, or not in the chosen one. Choose another.")
+            page = replace(page, person=replace(page.person, wrong=message))
     elif not (position or page.position.wrong or page.person.wrong):
         page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
     if split_group(position)[0] in WITHOUT_TASKS:
-        wrong = _("This position is read-only and cannot have tasks. Choose another.")
-        page = replace(page, position=replace(page.position, wrong=wrong))
+        message = _("This position is read-only and cannot have tasks. Choose another.")
+        page = replace(page, position=replace(page.position, wrong=message))
     return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
 
 

@@ -1,4 +1,4 @@
-"""What to do when pages or workers do not run, said alike by the pages and by the doctor."""
+"""Instructions for starting the web server or a worker, shared by the web pages and the `doctor` command."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ NOBODY_IS_TOLD: Final = _l(
 
 
 def how_to_start_a_worker(settings: Settings) -> LazyString:
-    """Say how a worker of this installation is started."""
+    """Return the instructions for starting a worker of this installation."""
     return _START_ONE if settings.own_file is None else _by_hand(settings.own_file, "worker")
 
 
 def how_to_start_the_pages(settings: Settings) -> LazyString:
-    """Say how the pages of this installation are started."""
+    """Return the instructions for starting this installation's web server."""
     return _START_PAGES if settings.own_file is None else _by_hand(settings.own_file, "serve")
 
 

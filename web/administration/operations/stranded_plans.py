@@ -1,4 +1,4 @@
-"""Plans that nobody can move on, and tasks that reach nobody, in words: why, and what mends it."""
+"""Describes the plans that nobody can advance and the tasks that nobody can do, with reasons and remedies."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ SHOWN: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class StrandedLine:
-    """One plan that waits for nobody."""
+    """A plan or case that nobody can advance."""
 
     title: str
     url: str
@@ -40,14 +40,14 @@ class StrandedLine:
     reason: str
     remedy: str
     remedy_url: str
-    posts: bool  # the remedy is done at once, not a page that leads on
-    give_url: str = ""  # where its task is given to somebody, beside the remedy
-    order_url: str = ""  # where somebody is let act in a vacant position
+    posts: bool  # whether the remedy is an immediate action (POST) instead of a link
+    give_url: str = ""  # the page for reassigning the task, as an alternative to the remedy
+    order_url: str = ""  # the page for recording an acting order for a vacant position
 
 
 @dataclass(frozen=True, slots=True)
 class UnattendedLine:
-    """One task that reaches nobody, while its plan can go on."""
+    """A task that nobody can do, although its plan can still continue."""
 
     task: Unattended
     whose: str
@@ -60,7 +60,7 @@ class UnattendedLine:
 
 @dataclass(frozen=True, slots=True)
 class Stranded:
-    """All of them, with those that are shown."""
+    """The numbers of stranded plans and unattended tasks, and the rows shown for each."""
 
     total: int
     lines: Sequence[StrandedLine]
@@ -69,7 +69,7 @@ class Stranded:
 
 
 def read_stranded(read: Reading) -> Stranded:
-    """Return the plans that nobody can move on, those without any task first."""
+    """Return the stranded plans and the unattended tasks. Plans without a task come before those with a vacancy."""
     found = sorted((one for one in movers(read, filled) if one.is_unreported), key=lambda one: one.by is By.VACANT)
     unsigned = unsignable(read)
     known = {*(one.task_id for one in found), *(task.id for task in unsigned)}
@@ -78,13 +78,13 @@ def read_stranded(read: Reading) -> Stranded:
     tasks = [one for one in tasks if one.groups and not one.persons]
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
-    there = existing(read.session, groups)
+    existing_positions = existing(read.session, groups)
     return Stranded(
         len(found) + len(unnamed) + len(unsigned),
         [
             *(_of_unsignable(read, task) for task in unsigned[:SHOWN]),
             *(_of_persons(read, one) if one.persons else _of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
-            *(_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]),
+            *(_line(read, one, [titles[group] for group in one.groups], existing_positions) for one in found[:SHOWN]),
         ],
         len(tasks),
         [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
@@ -104,39 +104,39 @@ def _order_url(position: str) -> str:
 
 
 def _of_unsignable(read: Reading, task: Task) -> StrandedLine:
-    """Return the line of a task that nobody at work may sign."""
-    run, position = read.instances.get(task.instance_id), task.candidate_groups[0]
+    """Return the row for a task that no available person may sign."""
+    instance, position = read.instances.get(task.instance_id), task.candidate_groups[0]
     reason = unsignable_words(task.name, directory().group_title(read.session, position))
-    page, where = (
-        url_for("processes.instance", instance_id=run.id),
+    page_url, remedy_url = (
+        url_for("processes.instance", instance_id=instance.id),
         url_for("staffing.show", position=position, order=1),
     )
     remedy = _("Record an acting order")
-    return StrandedLine(title_of(read, run), page, task.created_at, reason, remedy, where, posts=False)
+    return StrandedLine(title_of(read, instance), page_url, task.created_at, reason, remedy, remedy_url, posts=False)
 
 
 def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
-    """Return the line of a task that waits for persons who cannot come."""
+    """Return the row for a task whose assignees are unknown, have left or cannot sign in."""
     names = directory().names_of(read.session, task.persons)
     reason = _(
         "“%(step)s” has no assignee: it waits for %(names)s, who is unknown, has left or cannot sign in.",
         step=task.name,
         names=", ".join(names.get(person, person) for person in task.persons),
     )
-    run, where = read.instances.get(task.instance_id), _give_url(task.instance_id, task.task_id)
-    page = url_for("processes.instance", instance_id=run.id)
-    return StrandedLine(title_of(read, run), page, task.since, reason, _("Assign"), where, posts=False)
+    instance, remedy_url = read.instances.get(task.instance_id), _give_url(task.instance_id, task.task_id)
+    page_url = url_for("processes.instance", instance_id=instance.id)
+    return StrandedLine(title_of(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, posts=False)
 
 
 def _why(task: Unattended) -> tuple[str, ...]:
-    """Return the reason, what mends it, and where."""
+    """Return the reason, the remedy and its URLs, in the order of the fields of `UnattendedLine`."""
     unit = split_group(task.groups[0])[1]
     if not task.exists:
-        where = url_for("processes.repair", instance_id=task.instance_id)
-        return *_no_such_position(), where, _give_url(task.instance_id, task.task_id)
+        remedy_url = url_for("processes.repair", instance_id=task.instance_id)
+        return *_no_such_position(), remedy_url, _give_url(task.instance_id, task.task_id)
     if task.is_vacant:
-        where = _appoint_url(task.groups[0])
-        return _("Nobody holds this position."), _("Appoint somebody"), where, "", _order_url(task.groups[0])
+        remedy_url = _appoint_url(task.groups[0])
+        return _("Nobody holds this position."), _("Appoint somebody"), remedy_url, "", _order_url(task.groups[0])
     if task.account is None:
         return _("Whoever holds it has no account."), _("Invite people"), url_for("inviting.show", area=unit)
     reason = _("Whoever holds it cannot sign in: the invitation is not used yet, or the account is closed.")
@@ -144,12 +144,14 @@ def _why(task: Unattended) -> tuple[str, ...]:
 
 
 def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
-    """Return the line of a task that names no position; its remedy is the value that would."""
+    """Return the row for a task without a position. The remedy is to fill in the variable that determines it."""
     task = read.tasks.get(task_id)
-    run = read.instances.get(task.instance_id)
-    lacking = lacking_for(read.deployments.process(task.definition_id).elements[task.element_id], task.variables)
-    if lacking:
-        name = RunValues.of(read, run).label(lacking[0])
+    instance = read.instances.get(task.instance_id)
+    empty_variables = lacking_for(
+        read.deployments.process(task.definition_id).elements[task.element_id], task.variables
+    )
+    if empty_variables:
+        name = RunValues.of(read, instance).label(empty_variables[0])
         reason = _(
             "“%(step)s” has no assignee: “%(name)s” determines the assignee and is empty.", step=task.name, name=name
         )
@@ -157,17 +159,17 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
     else:
         reason = _("“%(step)s” has no assignee: the step names no position for this case.", step=translated(task.name))
         remedy = _("Repair the case")
-    page = url_for("processes.instance", instance_id=run.id)
-    where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
+    page_url = url_for("processes.instance", instance_id=instance.id)
+    remedy_url = url_for("processes.repair", instance_id=instance.id, value=next(iter(empty_variables), None))
     return StrandedLine(
-        title_of(read, run),
-        page,
+        title_of(read, instance),
+        page_url,
         task.created_at,
         reason,
         remedy,
-        where,
+        remedy_url,
         posts=False,
-        give_url=_give_url(run.id, task.id),
+        give_url=_give_url(instance.id, task.id),
     )
 
 
@@ -176,35 +178,54 @@ def _no_such_position() -> tuple[str, str]:
     return reason, _("Repair the case")
 
 
-def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
-    if mover.by is By.VACANT and not mover.groups:
-        return _of_nobody(read, mover.task_id)
-    page = url_for("plans.plan", cycle=mover.cycle, unit=mover.unit)
-    if mover.by is By.VACANT and not any(group in there for group in mover.groups):
+def _line(
+    read: Reading, pending_step: Mover, titles: Sequence[str], existing_positions: Collection[str]
+) -> StrandedLine:
+    if pending_step.by is By.VACANT and not pending_step.groups:
+        return _of_nobody(read, pending_step.task_id)
+    page_url = url_for("plans.plan", cycle=pending_step.cycle, unit=pending_step.unit)
+    if pending_step.by is By.VACANT and not any(group in existing_positions for group in pending_step.groups):
         reason, remedy = _no_such_position()
-        said = f"“{mover.step}” · {', '.join(titles)}: {reason}"
-        run = read.tasks.get(mover.task_id).instance_id
-        where, give = url_for("processes.repair", instance_id=run), _give_url(run, mover.task_id)
-        return StrandedLine(mover.title, page, mover.since, said, remedy, where, posts=False, give_url=give)
-    if mover.by is By.VACANT:
-        vacant = next(one for one in mover.groups if one in there)
-        reason = _(
-            "“%(step)s” is waiting for %(position)s, and nobody holds this position.", step=mover.step,
-            position=", ".join(titles),
-        )  # fmt: skip
+        full_reason = f"“{pending_step.step}” · {', '.join(titles)}: {reason}"
+        instance_id = read.tasks.get(pending_step.task_id).instance_id
+        remedy_url, reassign_url = (
+            url_for("processes.repair", instance_id=instance_id),
+            _give_url(instance_id, pending_step.task_id),
+        )
         return StrandedLine(
-            mover.title,
-            page,
-            mover.since,
+            pending_step.title,
+            page_url,
+            pending_step.since,
+            full_reason,
+            remedy,
+            remedy_url,
+            posts=False,
+            give_url=reassign_url,
+        )
+    if pending_step.by is By.VACANT:
+        vacant = next(group for group in pending_step.groups if group in existing_positions)
+        reason = _(
+            "“%(step)s” is waiting for %(position)s, and nobody holds this position.",
+            step=pending_step.step,
+            position=", ".join(titles),
+        )
+        return StrandedLine(
+            pending_step.title,
+            page_url,
+            pending_step.since,
             reason,
             str(_("Appoint somebody")),
             _appoint_url(vacant),
             posts=False,
             order_url=_order_url(vacant),
         )
-    if mover.by is By.STOPPED:
+    if pending_step.by is By.STOPPED:
         reason = _("The case cannot continue by itself.")
-        return StrandedLine(mover.title, page, mover.since, reason, _("View and repair"), page, posts=False)
+        return StrandedLine(
+            pending_step.title, page_url, pending_step.since, reason, _("View and repair"), page_url, posts=False
+        )
     reason = _("The plan was handed in, and no committee is reviewing it.")
-    where = url_for("cycles.open_intake", code=mover.cycle)
-    return StrandedLine(mover.title, page, mover.since, reason, str(_("Open the intake now")), where, posts=True)
+    remedy_url = url_for("cycles.open_intake", code=pending_step.cycle)
+    return StrandedLine(
+        pending_step.title, page_url, pending_step.since, reason, str(_("Open the intake now")), remedy_url, posts=True
+    )

@@ -1,4 +1,4 @@
-"""The pages of what is stuck: the list, one case with its repair, and letting it go on."""
+"""Views for listing, inspecting, repairing, retrying and closing incidents."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ class ValuesChanged(Exception):
 @blueprint.get("/operations")
 @requires_role(ADMINISTRATOR)
 def index() -> str:
-    """List what is stuck, and tell whether what falls due is done."""
+    """List the open incidents, and show the state of the workers."""
     with reading() as read:
         page = read_stuck(read, after=int_cursor("after", strict=True))
         return render_template("operations/index.html", page=page, now=read.now)
@@ -67,7 +67,7 @@ def index() -> str:
 @blueprint.get("/operations/<int:incident_id>")
 @requires_role(ADMINISTRATOR)
 def show(incident_id: int) -> str:
-    """Show one case: what happened, where, the data, and how to repair it."""
+    """Show one incident with its cause, its step, the instance's data and the repair form."""
     with reading() as read:
         return _render(read, incident_id, TypedRepair(name=request.args.get("variable", "")[:LONGEST_NAME]))
 
@@ -75,7 +75,7 @@ def show(incident_id: int) -> str:
 @blueprint.post("/operations/<int:incident_id>/retry")
 @requires_role(ADMINISTRATOR)
 def retry(incident_id: int) -> Response:
-    """Try the failed step again; where that is for two, ask why first."""
+    """Retry the failed step. If that needs two-person approval, redirect to the form that asks for a reason."""
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
         if instance_id is not None and "retry_incident" in acts_for_two(read.session):
@@ -86,7 +86,7 @@ def retry(incident_id: int) -> Response:
 @blueprint.post("/operations/<int:incident_id>/resolve")
 @requires_role(ADMINISTRATOR)
 def resolve(incident_id: int) -> Response:
-    """Lay a case down without trying again."""
+    """Close an incident without retrying its step."""
     try:
         transact(lambda uow: uow.incidents.resolve(incident_id))
     except StateConflict:
@@ -99,103 +99,103 @@ def resolve(incident_id: int) -> Response:
 @requires_role(ADMINISTRATOR)
 def repair(incident_id: int) -> str | tuple[str, int] | Response:
     """Set a variable of the plan, with a reason, and try again if that was asked for."""
-    typed = TypedRepair()
-    typed.take(request.form)
+    form = TypedRepair()
+    form.take(request.form)
     with reading() as read:
-        run = read.incidents.get(incident_id).instance_id
-        known = RunValues.of(read, read.instances.get(run)) if run is not None else None
-        if known is None:
-            typed.check_entry()
+        instance_id = read.incidents.get(incident_id).instance_id
+        instance_values = RunValues.of(read, read.instances.get(instance_id)) if instance_id is not None else None
+        if instance_values is None:
+            form.check_entry()
         else:
-            known.check(read, typed)
-            if not typed.errors and not known.are_free(typed.changes):
-                typed.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
-    typed.check_reason()
-    if not typed.errors and run is not None and (response := _save_repair(incident_id, run, typed)):
+            instance_values.check(read, form)
+            if not form.errors and not instance_values.are_free(form.changes):
+                form.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
+    form.check_reason()
+    if not form.errors and instance_id is not None and (response := _save_repair(incident_id, instance_id, form)):
         return response
-    if typed.errors:
+    if form.errors:
         with reading() as read:
-            return _render(read, incident_id, typed, seen=request.form.get("seen")), 422
+            return _render(read, incident_id, form, seen=request.form.get("seen")), 422
     with reading() as read:
         incident = read.incidents.get(incident_id)
-        if incident.state is not IncidentState.OPEN:  # the repair alone was enough for the run to go on
+        if incident.state is not IncidentState.OPEN:  # The repair alone let the instance continue.
             flash(_went_on(read, incident), "done")
             return redirect(url_for("operations.index"), code=303)
     if request.form.get("then") == "retry":
         return _retry(incident_id)
-    name = known.label(typed.entry or typed.name) if known is not None else typed.name
+    name = instance_values.label(form.entry or form.name) if instance_values is not None else form.name
     flash(_("“%(name)s” is repaired. Try the step again now.", name=name), "done")
     return redirect(url_for("operations.show", incident_id=incident_id), code=303)
 
 
 def _retry(incident_id: int) -> Response:
-    """Try again and say how it went: what comes next, or what is still wrong."""
+    """Retry an incident's job, and show the user the next steps or the remaining problem."""
     try:
         incident = transact(lambda uow: uow.incidents.retry(incident_id))
     except StateConflict:
         incident = _closed_before(incident_id, by_trying=True)
     with reading() as read:
-        still = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
-        if still:
-            (line,) = stuck_lines(read, still)
-            flash(_("The retry failed: %(trouble)s", trouble=line.trouble), "late")
-            return redirect(url_for("operations.show", incident_id=still[0].id), code=303)
+        open_incidents = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
+        if open_incidents:
+            (row,) = stuck_lines(read, open_incidents)
+            flash(_("The retry failed: %(trouble)s", trouble=row.trouble), "late")
+            return redirect(url_for("operations.show", incident_id=open_incidents[0].id), code=303)
         flash(_went_on(read, incident), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
-def _save_repair(incident_id: int, instance_id: str, typed: TypedRepair) -> Response | tuple[str, int] | None:
+def _save_repair(incident_id: int, instance_id: str, form: TypedRepair) -> Response | tuple[str, int] | None:
     """Set the variable or request approval. Return the response for a request, or for a page that is out of date."""
-    plan = _plan(incident_id, instance_id, typed)
+    plan = _plan(incident_id, instance_id, form)
     try:
         with reading() as read:
-            _require_as_seen(read, instance_id, typed)
-            asks = needs_second(read.session, plan)
-        if asks:
-            asked = ask_second_person(plan, typed.reason)
-            return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
-        transact(lambda uow: _set(uow, instance_id, typed, once=_once(incident_id, typed)))
+            _require_as_seen(read, instance_id, form)
+            needs_approval = needs_second(read.session, plan)
+        if needs_approval:
+            repair_request = ask_second_person(plan, form.reason)
+            return redirect(url_for("processes.repair_request", request_id=repair_request.id), code=303)
+        transact(lambda uow: _set(uow, instance_id, form, once=_once(incident_id, form)))
     except ValuesChanged:
         message = _("This record has changed since you opened it. Check it, and save again.")
-        typed.refuse("entry" if typed.entry else "value", message)
+        form.refuse("entry" if form.entry else "value", message)
         with reading() as read:
-            return _render(read, incident_id, typed), 409
-    except (InvalidVariables, RepairRefused) as refused:
-        _tell_refusal(typed, refused, instance_id)
+            return _render(read, incident_id, form), 409
+    except (InvalidVariables, RepairRefused) as error:
+        _tell_refusal(form, error, instance_id)
     return None
 
 
-def _require_as_seen(read: Reading, instance_id: str, typed: TypedRepair) -> None:
+def _require_as_seen(read: Reading, instance_id: str, form: TypedRepair) -> None:
     """Raise `ValuesChanged` unless the page showed the present values, or the repair is already in place."""
     variables = read.instances.get(instance_id).variables
-    is_in_place = all(name in variables and variables[name] == value for name, value in typed.changes.items())
+    is_in_place = all(name in variables and variables[name] == value for name, value in form.changes.items())
     if request.form.get("seen") not in {None, digest(variables)} and not is_in_place:
         raise ValuesChanged
 
 
-def _set(uow: UnitOfWork, instance_id: str, typed: TypedRepair, *, once: str) -> None:
-    _require_as_seen(uow, instance_id, typed)
-    uow.instances.set_variables(instance_id, typed.changes, reason=typed.reason, idempotency_key=once)
-    offer_anew(uow, instance_id, reason=typed.reason)
+def _set(uow: UnitOfWork, instance_id: str, form: TypedRepair, *, once: str) -> None:
+    _require_as_seen(uow, instance_id, form)
+    uow.instances.set_variables(instance_id, form.changes, reason=form.reason, idempotency_key=once)
+    offer_anew(uow, instance_id, reason=form.reason)
 
 
-def _plan(incident_id: int, instance_id: str, typed: TypedRepair) -> RepairPlan:
-    """Return what was typed as a repair that can wait for a second person."""
-    steps = [RepairStep(RepairAct.SET, variables=typed.changes)]
+def _plan(incident_id: int, instance_id: str, form: TypedRepair) -> RepairPlan:
+    """Convert the form to a repair plan that can wait for two-person approval."""
+    steps = [RepairStep(RepairAct.SET, variables=form.changes)]
     if request.form.get("then") == "retry":
         steps.append(RepairStep(RepairAct.RETRY, incident=incident_id))
     return RepairPlan(instance_id, tuple(steps))
 
 
-def _once(incident_id: int, typed: TypedRepair) -> str:
-    """Return the key under which this repair of this case is written once, however often it is sent."""
-    said = f"{feel_text(typed.changes)}\x00{typed.reason}"
-    fingerprint = hashlib.sha256(said.encode(errors="surrogatepass")).hexdigest()
+def _once(incident_id: int, form: TypedRepair) -> str:
+    """Return the key that ensures that a repair is applied only once, however often its form is submitted."""
+    content = f"{feel_text(form.changes)}\x00{form.reason}"
+    fingerprint = hashlib.sha256(content.encode(errors="surrogatepass")).hexdigest()
     return f"repair:{incident_id}:{current_user.person_id}:{fingerprint}"
 
 
 def _closed_before(incident_id: int, *, by_trying: bool) -> Incident:
-    """Return a case that this person has closed in this way before: the same form was sent twice.
+    """Return a closed incident if this user closed it in the same way, which means the form was sent twice.
 
     Raises:
         StateConflict: Somebody else has closed it, or it was closed in the other way.
@@ -208,11 +208,11 @@ def _closed_before(incident_id: int, *, by_trying: bool) -> Incident:
 
 
 def _was_tried_again(read: Reading, incident: Incident) -> bool:
-    """Tell whether the failed step ran once more: it no longer stands as failed, or has failed anew."""
+    """Return whether the incident's job was retried, so that it is no longer failed or has a newer incident."""
     if incident.job_id is None:
         return False
-    of_run = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LATER_SEEN)
-    failed_anew = any(one.job_id == incident.job_id and one.id > incident.id for one in of_run)
+    incidents = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LATER_SEEN)
+    failed_anew = any(other.job_id == incident.job_id and other.id > incident.id for other in incidents)
     return failed_anew or read.jobs.get(incident.job_id).state is not JobState.FAILED
 
 
@@ -221,53 +221,56 @@ def _went_on(read: Reading, incident: Incident) -> str:
         return str(_("The retry succeeded."))
     if read.instances.get(incident.instance_id).state is InstanceState.COMPLETED:
         return str(_("The process resumed and has finished."))
-    wanted = TaskFilter(instance_id=incident.instance_id)
-    tasks = read.tasks.find(wanted, limit=NAMED)
+    task_filter = TaskFilter(instance_id=incident.instance_id)
+    tasks = read.tasks.find(task_filter, limit=NAMED)
     jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LATER_SEEN)
     if any(job.kind is JobKind.EXTERNAL and job.element_id == incident.element_id for job in jobs):
         return str(_("The job has been queued again. It will reappear here if no program picks it up within a minute."))
     if not tasks:
         return str(_("The process has resumed."))
     return str(
-        _("The process has resumed. Next: %(steps)s.", steps=with_the_rest(read, [task.name for task in tasks], wanted))
+        _(
+            "The process has resumed. Next: %(steps)s.",
+            steps=with_the_rest(read, [task.name for task in tasks], task_filter),
+        )
     )
 
 
-def _render(read: Reading, incident_id: int, typed: TypedRepair, *, seen: str | None = None) -> str:
+def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | None = None) -> str:
     incident = read.incidents.get(incident_id)
-    (line,) = stuck_lines(read, [incident])
-    variables = described(masked_variables(line.instance.process_id, line.instance.variables)) if line.instance else []
-    known = RunValues.of(read, line.instance) if line.instance else None
-    if known is not None:
-        known.pick(read, typed)
-    typed.fill_in(variables)
+    (row,) = stuck_lines(read, [incident])
+    variables = described(masked_variables(row.instance.process_id, row.instance.variables)) if row.instance else []
+    instance_values = RunValues.of(read, row.instance) if row.instance else None
+    if instance_values is not None:
+        instance_values.pick(read, form)
+    form.fill_in(variables)
     return render_template(
         "operations/case.html",
-        data=instance_data(line.instance) if line.instance else None,
-        line=line,
+        data=instance_data(row.instance) if row.instance else None,
+        line=row,
         is_open=incident.state is IncidentState.OPEN,
-        may_repair=line.instance is not None and line.instance.state is InstanceState.ACTIVE,
-        rescue_url=rescue_url(read, line.instance),
+        may_repair=row.instance is not None and row.instance.state is InstanceState.ACTIVE,
+        rescue_url=rescue_url(read, row.instance),
         resolved_by=_resolver(read, incident),
         variables=variables,
-        values=known.lines(read, typed) if known else (),
-        label_of=known.label if known else None,
-        repair=typed,
-        seen=seen or (digest(line.instance.variables) if line.instance else ""),
+        values=instance_values.lines(read, form) if instance_values else (),
+        label_of=instance_values.label if instance_values else None,
+        repair=form,
+        seen=seen or (digest(row.instance.variables) if row.instance else ""),
         kinds=KIND_NAMES,
         now=read.now,
-        **_diagram(read, line),
+        **_diagram(read, row),
     )
 
 
-def _diagram(read: Reading, line: StuckLine) -> dict[str, object]:
-    if line.instance is None:
+def _diagram(read: Reading, row: StuckLine) -> dict[str, object]:
+    if row.instance is None:
         return {"tokens": [], "steps": []}
-    stuck = stuck_elements(read.incidents.find(instance_id=line.instance.id))
-    xml = read.deployments.xml(line.instance.definition_id)
+    stuck = stuck_elements(read.incidents.find(instance_id=row.instance.id))
+    xml = read.deployments.xml(row.instance.definition_id)
     return {
-        "tokens": standing_of(read, line.instance.id, late=stuck).marks,
-        "steps": steps_of(xml, line.instance.process_id),
+        "tokens": standing_of(read, row.instance.id, late=stuck).marks,
+        "steps": steps_of(xml, row.instance.process_id),
     }
 
 
@@ -277,10 +280,12 @@ def _resolver(read: Reading, incident: Incident) -> str:
     return directory().names_of(read.session, [incident.resolved_by]).get(incident.resolved_by, incident.resolved_by)
 
 
-def _tell_refusal(typed: TypedRepair, refused: InvalidVariables | RepairRefused, instance_id: str) -> None:
-    if isinstance(refused, InvalidVariables):
-        typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
+def _tell_refusal(form: TypedRepair, error: InvalidVariables | RepairRefused, instance_id: str) -> None:
+    if isinstance(error, InvalidVariables):
+        form.refuse("entry" if form.entry else "value", _("This value cannot be stored: it is too large."))
         return
     with reading() as read:
         names = element_names(read.deployments.process(read.instances.get(instance_id).definition_id))
-    typed.refuse("name", " ".join(dict.fromkeys(obstacle_words(one, names) for one in refused.verdict.obstacles)))
+    form.refuse(
+        "name", " ".join(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in error.verdict.obstacles))
+    )

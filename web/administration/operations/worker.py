@@ -1,4 +1,4 @@
-"""Workers tell that they live; who watches them stands in `watching`."""
+"""Writes the workers' heartbeats to the database. `worker_monitor` reads them."""
 
 from __future__ import annotations
 
@@ -19,57 +19,58 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 TOLD_EVERY: Final = dt.timedelta(seconds=10)
-LATE_AFTER: Final = dt.timedelta(seconds=35)  # with the quarter of a minute in which pages ask, within a minute
+LATE_AFTER: Final = dt.timedelta(seconds=35)  # Pages poll every 15 seconds, so a warning shows within a minute.
 LONGEST_BEAT: Final = dt.timedelta(minutes=10)
-"""For so long a worker may have one job in hand and be believed to live."""
+"""How long a worker may spend on one job and still count as alive."""
 _FORGOTTEN_AFTER: Final = dt.timedelta(days=1)
 _AHEAD: Final = dt.timedelta(minutes=1)
-"""What lies further in the future is of before the clock was set back; a worker that lives writes anew."""
+"""A heartbeat further in the future was written before the clock was set back. A live worker writes a new one."""
 _LONGEST_NAME: Final = 200
 
 
 class LifeSign:
-    """Called after every beat of a worker; writes now and then, also while a job in hand takes its time (`keep`)."""
+    """Writes a worker's heartbeat. The worker calls it after every poll, and `keep` covers long jobs."""
 
     def __init__(self, engine: ProcessEngine) -> None:
         self._engine = engine
         self._name = f"{socket.gethostname()}:{os.getpid()}"[:_LONGEST_NAME]
         self._told: dt.datetime | None = None
-        self._beat: float | None = None  # by the steady clock: a set one would let a worker that hangs seem alive
+        # monotonic, so that a clock change cannot make a hung worker seem alive
+        self._beat: float | None = None
 
     def __call__(self, now: dt.datetime) -> None:
-        """Write that the worker lives, if it has not done so lately."""
+        """Write a heartbeat, unless one was written recently."""
         self._beat = time.monotonic()
         if self._is_due(now, TOLD_EVERY * 0.9):
             self._tell(now)
 
     def keep(self, ended: threading.Event) -> None:
-        """Go on telling from a thread of its own until `ended`; a beat that does not come for long is no life."""
+        """Write heartbeats from a separate thread until `ended` is set, unless the worker has stopped polling."""
         while not ended.wait(TOLD_EVERY.total_seconds()):
-            with suppress(EngineError):  # the database is away: it is told when it is back
+            with suppress(EngineError):  # If the database is unavailable, the next round tries again.
                 with self._engine.reading() as read:
                     now = read.now
-                beats = self._beat is not None and time.monotonic() - self._beat <= LONGEST_BEAT.total_seconds()
-                if beats and self._is_due(now, TOLD_EVERY * 1.5):
+                is_polling = self._beat is not None and time.monotonic() - self._beat <= LONGEST_BEAT.total_seconds()
+                if is_polling and self._is_due(now, TOLD_EVERY * 1.5):
                     self._tell(now)
 
     def _is_due(self, now: dt.datetime, pause: dt.timedelta) -> bool:
-        """Tell whether the last sign is old, or of a time that has not come yet: then the clock was set back."""
+        """Return whether the last heartbeat is too old, or is in the future because the clock was set back."""
         return self._told is None or not dt.timedelta() <= now - self._told < pause
 
     def _tell(self, now: dt.datetime) -> None:
         with self._engine.unit_of_work() as uow:
-            others = WorkerSign.name != self._name
-            gone = or_(WorkerSign.seen_at < now - _FORGOTTEN_AFTER, WorkerSign.seen_at > now + _AHEAD)
-            uow.session.execute(delete(WorkerSign).where(others, gone))
-            sign = uow.session.get(WorkerSign, self._name)
-            if sign is None:
+            is_other_worker = WorkerSign.name != self._name
+            is_stale = or_(WorkerSign.seen_at < now - _FORGOTTEN_AFTER, WorkerSign.seen_at > now + _AHEAD)
+            uow.session.execute(delete(WorkerSign).where(is_other_worker, is_stale))
+            heartbeat = uow.session.get(WorkerSign, self._name)
+            if heartbeat is None:
                 uow.session.add(WorkerSign(name=self._name, started_at=now, seen_at=now))
             else:
-                sign.seen_at = now
+                heartbeat.seen_at = now
         self._told = now
 
     def withdraw(self) -> None:
-        """Take the sign away: this worker ends in good order."""
+        """Delete the heartbeat when the worker shuts down normally."""
         with self._engine.unit_of_work() as uow:
             uow.session.execute(delete(WorkerSign).where(WorkerSign.name == self._name))

@@ -1,7 +1,7 @@
-"""Watches the workers: for how long each has said nothing new, timed by a clock that nobody sets.
+"""Measures the time since each worker's last heartbeat, using a monotonic clock.
 
-What a worker writes is the machine's time. Once that was set back, the last sign of a dead worker lies in the future,
-and by the clock alone it would live until then.
+A heartbeat holds the system time. If the system clock is set back, a dead worker's last heartbeat is in the future, and
+judging by the system clock alone would count that worker as alive until then.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _LATEST: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Watched:
-    """A worker, and for how long it has said nothing."""
+    """A worker and the time since its last heartbeat (`silence`)."""
 
     name: str
     started_at: dt.datetime
@@ -39,31 +39,31 @@ class Watched:
 
     @property
     def lives(self) -> bool:
-        """Whether it has told of itself lately."""
+        """Whether the worker has a recent heartbeat."""
         return self.silence <= LATE_AFTER
 
 
 class Watch:
-    """What one process has heard of the workers, and since when it hears nothing new."""
+    """Remembers, within one process, each worker's last heartbeat and when it was first observed."""
 
     def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
         self._steady = steady
         self._heard: dict[str, tuple[dt.datetime, float]] = {}
 
     def look(self, session: Session, now: dt.datetime) -> list[Watched]:
-        """Return the workers that told of themselves, the latest first."""
-        moment, before = self._steady(), self._heard
-        found, heard = [], {}
+        """Return the workers that have written a heartbeat, the most recent first."""
+        monotonic_now, previous_heartbeats = self._steady(), self._heard
+        workers, heartbeats = [], {}
         for name, started_at, seen_at in session.execute(_LATEST):
-            known = before.get(name)
-            heard[name] = known if known is not None and known[0] == seen_at else (seen_at, moment)
-            silence = max(now - seen_at, dt.timedelta(seconds=moment - heard[name][1]))
-            found.append(Watched(name, started_at, seen_at if seen_at <= now else now - silence, silence))
-        self._heard = heard
-        return sorted(found, key=lambda worker: worker.silence)
+            previous = previous_heartbeats.get(name)
+            heartbeats[name] = previous if previous is not None and previous[0] == seen_at else (seen_at, monotonic_now)
+            silence = max(now - seen_at, dt.timedelta(seconds=monotonic_now - heartbeats[name][1]))
+            workers.append(Watched(name, started_at, seen_at if seen_at <= now else now - silence, silence))
+        self._heard = heartbeats
+        return sorted(workers, key=lambda worker: worker.silence)
 
 
 def look(session: Session, now: dt.datetime) -> Sequence[Watched]:
-    """Return the workers as the present application has watched them, who told of themselves last first."""
+    """Return the workers as the current application's monitor sees them, the most recent heartbeat first."""
     watch: Watch = current_app.extensions.setdefault(_EXTENSION, Watch())
     return watch.look(session, now)

@@ -1,4 +1,4 @@
-"""Whether what falls due is done: workers, what waits for them and for how long, what nobody tries any more."""
+"""Reads the system's health: the workers, the size and age of their backlogs, and the abandoned work."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _C: Final = Clock.__table__.c
 
 @dataclass(frozen=True, slots=True)
 class Backlog:
-    """Work that is due: how much, and since when the oldest has waited."""
+    """The number of items that are due, and the due time of the oldest."""
 
     count: int
     oldest: dt.datetime | None
 
     def age(self, now: dt.datetime) -> int:
-        """Return for how many seconds the oldest has waited; 0 where nothing is due."""
+        """Return how many seconds the oldest item has waited, or 0 if nothing is due."""
         return max(0, int((now - self.oldest).total_seconds())) if self.oldest is not None else 0
 
 
 @dataclass(frozen=True, slots=True)
 class VitalSigns:
-    """The state of the machinery at a moment; nothing about anybody."""
+    """A snapshot of the workers and their queues, without personal data. `stuck` counts the open incidents."""
 
     now: dt.datetime
     workers: Sequence[Watched]
@@ -44,32 +44,32 @@ class VitalSigns:
 
     @property
     def alive(self) -> int:
-        """How many workers have told of themselves lately."""
+        """The number of workers with a recent heartbeat."""
         return sum(worker.lives for worker in self.workers)
 
     @property
     def silence(self) -> dt.timedelta | None:
-        """For how long no worker has told of itself."""
+        """The time since the latest heartbeat of any worker, or None if there is none."""
         return self.workers[0].silence if self.workers else None
 
     @property
     def backlogs(self) -> Mapping[str, Backlog]:
-        """Return the backlogs by name: the names are the values of a label, and stay as they are."""
+        """The backlogs by name. The names are values of a Prometheus label and must not change."""
         return {"jobs": self.jobs, "reminders": self.reminders, "deliveries": self.deliveries}
 
     @property
     def waiting(self) -> int:
-        """How much should have been done by now."""
+        """The number of items that are due in all backlogs."""
         return sum(backlog.count for backlog in self.backlogs.values())
 
     @property
     def dead(self) -> int:
-        """How much nobody tries any more, until an administrator does."""
+        """The number of incidents and abandoned deliveries, which only an administrator can retry."""
         return self.stuck + self.dead_deliveries
 
 
 def read_vital_signs(read: Reading) -> VitalSigns:
-    """Read them all; each is one question along an index."""
+    """Read the current health of the system. Each figure needs one indexed query."""
     session, now = read.session, read.now
     earliest = read.jobs.earliest_due()
     return VitalSigns(
@@ -84,11 +84,11 @@ def read_vital_signs(read: Reading) -> VitalSigns:
 
 
 def silent_since(session: Session, now: dt.datetime) -> tuple[bool, dt.datetime | None]:
-    """Tell whether no worker lives, and when one last told of itself; the one question that pages ask all the time."""
+    """Return whether no worker is alive, and the time of the last heartbeat. Pages poll this single query."""
     workers = look(session, now)
     return not any(worker.lives for worker in workers), workers[0].seen_at if workers else None
 
 
-def _due(session: Session, question: object) -> Backlog:
-    count, oldest = session.execute(question).one()  # type: ignore[call-overload]  # a select of two sums
+def _due(session: Session, query: object) -> Backlog:
+    count, oldest = session.execute(query).one()  # type: ignore[call-overload]  # a select of two sums
     return Backlog(count, oldest)

@@ -1,4 +1,4 @@
-"""Personal data: what is kept of whom and why, export and anonymisation of one person, what is over its time."""
+"""Shows which personal data is stored and why, exports or anonymises a person's data, and purges expired data."""
 
 from __future__ import annotations
 

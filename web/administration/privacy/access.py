@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table's entries for this package, which give the expected response of each route for each role."""
 
 from __future__ import annotations
 
@@ -30,4 +30,4 @@ ROUTES: Final = (
         Route("POST", "privacy.file", _l("Export a person's data"), managed_lines()),
         Route("POST", "privacy.take_out", _l("Anonymise a person"), managed_lines(answer=Answer.CHECKED)),
     ),
-)  # fmt: skip
+)

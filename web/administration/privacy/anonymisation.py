@@ -1,4 +1,4 @@
-"""Takes a person out of what is kept: names give way to a reference that leads nowhere, acts of the office stay."""
+"""Anonymises a person. Their name is replaced by a random reference, and their official actions stay on record."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 
 Progress = Callable[[int, int], None]
 _MOST_TOLD: Final = 20
+# The person's rows in these tables are deleted before the account itself is erased.
 _BEFORE_ACCOUNTS: Final = (
     "web_session",
     "web_identity",
@@ -63,7 +64,7 @@ class ReasonNeeded(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Share:
-    """What becomes of the rows of one table."""
+    """The number of a person's rows in one table, and how anonymisation treats them."""
 
     table: str
     rows: int
@@ -72,89 +73,91 @@ class Share:
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """What an anonymisation would do, and what keeps it from being done."""
+    """The changes that an anonymisation would make, and the positions and tasks that prevent it."""
 
     subject: Subject
     shares: tuple[Share, ...]
-    positions: tuple[str, ...]  # that the person holds or acts in today
-    tasks: int  # open ones that the person has
+    positions: tuple[str, ...]  # the positions that the person holds or acts in today
+    tasks: int  # the number of the person's open tasks
 
     @property
     def goes(self) -> list[Share]:
-        """What is erased, deleted or replaced."""
+        """The rows that would be erased, deleted or have the name replaced."""
         return [share for share in self.shares if share.way is not Way.BY_LAW]
 
     @property
     def stays(self) -> list[Share]:
-        """What stays by law, under an id that says nothing."""
+        """The rows that the law requires to be kept. Their person ID does not reveal who the person was."""
         return [share for share in self.shares if share.way is Way.BY_LAW]
 
     @property
     def is_possible(self) -> bool:
-        """Whether nothing keeps it from being done."""
+        """Whether there is data to remove, and no position or task prevents it."""
         return not self.positions and not self.tasks and bool(self.goes)
 
 
 @dataclass(frozen=True, slots=True)
 class Done:
-    """What an anonymisation did."""
+    """The result of an anonymisation, with the number of affected rows in each table."""
 
-    reference: str  # what stands where the name stood
+    reference: str  # the text that replaces the person's name
     counts: dict[str, int]
 
 
 def preview(read: UnitOfWork, subject: Subject) -> Preview:
-    """Count what would go and what would stay."""
+    """Count the rows that anonymising a person would remove and keep."""
     session = read.session
     positions: Sequence[str] = ()
     tasks = 0
     if subject.id:
-        positions = sorted({held.position for held in capacities_of(session, subject.id, read.now)})
+        positions = sorted({capacity.position for capacity in capacities_of(session, subject.id, read.now)})
         tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MOST_TOLD))
     shares = [
-        Share(name, count, kept.way) for kept in PERSONAL for name, count in _counts(session, kept, subject).items()
+        Share(name, count, description.way)
+        for description in PERSONAL
+        for name, count in _counts(session, description, subject).items()
     ]
     shares.append(Share("content_change", lines_read_with(session, subject.names), Way.REPLACED))  # as it is read
     return Preview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
 
 
 def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progress | None = None) -> Done:
-    """Take a person out of everything that is kept, in this one transaction.
+    """Remove a person's personal data from all tables, in one transaction.
 
     Args:
         uow: The unit of work, in the name of an administrator.
-        subject: Who.
-        reason: Why; kept for good, also in the audit trail.
-        progress: Told how many chains of the audit trail of how many are done.
+        subject: The person to anonymise.
+        reason: The justification, which is stored permanently, also in the audit log.
+        progress: Receives the number of audit chains processed and their total.
 
     Raises:
         ReasonNeeded: There is no reason.
         StillActing: The person holds a position today or has open tasks.
-        NothingToErase: Nothing is left of them.
-        NotAuthorized: The actor is no administrator.
+        NothingToErase: There is no data left to remove.
+        NotAuthorized: The actor is not an administrator.
     """
     if not reason.strip():
         raise ReasonNeeded
-    found = preview(uow, subject)
-    if found.positions or found.tasks:
+    impact = preview(uow, subject)
+    if impact.positions or impact.tasks:
         raise StillActing(
-            f"Expected somebody who has left, but {subject.id} acts in {len(found.positions)} positions and has "
-            f"{found.tasks} open tasks; end the positions and hand the tasks over first.",
-            positions=found.positions,
-            tasks=found.tasks,
+            f"Expected somebody who has left, but {subject.id} acts in {len(impact.positions)} positions and has "
+            f"{impact.tasks} open tasks; end the positions and hand the tasks over first.",
+            positions=impact.positions,
+            tasks=impact.tasks,
         )
-    if not found.goes:
+    if not impact.goes:
         raise NothingToErase(f"Expected data of {subject.id or 'this name'}, but nothing is left that could be erased.")
     reference = f"{ERASED}{secrets.token_hex(4).upper()}]"
     for name in subject.names:
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
         remove_name(uow.session, name)
     _erase_account(uow.session, subject, uow)
-    for kept in PERSONAL:
-        if kept.way in (Way.REPLACED, Way.ERASED) and not kept.table.startswith("bpm_"):
-            _replace(uow.session, kept, subject, reference)
-        elif kept.way is Way.DELETED:
-            _delete(uow.session, kept, subject, reference)
+    for description in PERSONAL:
+        if description.way in (Way.REPLACED, Way.ERASED) and not description.table.startswith("bpm_"):
+            _replace(uow.session, description, subject, reference)
+        elif description.way is Way.DELETED:
+            _delete(uow.session, description, subject, reference)
     erase_from_requests(uow, subject, reference)
     recall_public_books(uow.session)
     for name in subject.names:
@@ -162,13 +165,13 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
     if subject.id:
         erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
-    counts = {share.table: share.rows for share in found.goes}
+    counts = {share.table: share.rows for share in impact.goes}
     record_act(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
     return Done(reference, counts)
 
 
 def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, counts: dict[str, int]) -> None:
-    """Keep what was done with the data of a person."""
+    """Log an action on a person's data, such as an export or an anonymisation."""
     uow.session.add(
         PrivacyAct(
             at=uow.now,
@@ -183,20 +186,21 @@ def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, cou
     uow.session.flush()
 
 
-def _counts(session: Session, kept: Kept, subject: Subject) -> dict[str, int]:
-    named = rows.named(session, kept, subject)
-    if kept.way in (Way.REPLACED, Way.ATTESTED):
-        return rows.counts(session, [(kept, named)])  # an id that says nothing stays
-    conditions = [condition for condition in (rows.own(kept, subject), named) if condition is not None]
-    if kept.table == "org_person" and subject.is_erased:
+def _counts(session: Session, description: Kept, subject: Subject) -> dict[str, int]:
+    mentions_name = rows.named(session, description, subject)
+    if description.way in (Way.REPLACED, Way.ATTESTED):
+        # The person ID reveals nothing, so it stays.
+        return rows.counts(session, [(description, mentions_name)])
+    conditions = [condition for condition in (rows.own(description, subject), mentions_name) if condition is not None]
+    if description.table == "org_person" and subject.is_erased:
         return {}
-    if kept.table == "web_account":
+    if description.table == "web_account":
         conditions = [
             condition & ~table.c.login.startswith("erased-")
             for condition in conditions
-            for table in [rows.table_of(kept)]
+            for table in [rows.table_of(description)]
         ]
-    return rows.counts(session, [(kept, or_(*conditions) if conditions else None)])
+    return rows.counts(session, [(description, or_(*conditions) if conditions else None)])
 
 
 def _replace(session: Session, kept: Kept, subject: Subject, reference: str) -> None:
@@ -205,19 +209,20 @@ def _replace(session: Session, kept: Kept, subject: Subject, reference: str) -> 
         if table.name == "org_person":
             continue
         for name in subject.names:
-            written = rows.as_written(kept, column, name)
-            changed = update(table).values({column: func.replace(table.c[column], written, reference)})
-            if table.name == "content_object":  # by this, processes know that what they have at hand is stale
-                changed = changed.values(revision=table.c.revision + 1)
-            session.execute(changed.where(rows.stands_in(session, table.c[column], written)))
+            stored_name = rows.as_written(kept, column, name)
+            statement = update(table).values({column: func.replace(table.c[column], stored_name, reference)})
+            # A new revision invalidates the copies that processes have cached.
+            if table.name == "content_object":
+                statement = statement.values(revision=table.c.revision + 1)
+            session.execute(statement.where(rows.stands_in(session, table.c[column], stored_name)))
 
 
-def _delete(session: Session, kept: Kept, subject: Subject, reference: str) -> None:
-    """Delete the person's rows; in those of others the name gives way."""
-    condition = rows.own(kept, subject)
-    if condition is not None and kept.table not in _BEFORE_ACCOUNTS:
-        session.execute(delete(rows.table_of(kept)).where(condition))
-    _replace(session, kept, subject, reference)
+def _delete(session: Session, description: Kept, subject: Subject, reference: str) -> None:
+    """Delete the person's own rows, and replace their name in other people's rows."""
+    condition = rows.own(description, subject)
+    if condition is not None and description.table not in _BEFORE_ACCOUNTS:
+        session.execute(delete(rows.table_of(description)).where(condition))
+    _replace(session, description, subject, reference)
 
 
 def _erase_account(session: Session, subject: Subject, uow: UnitOfWork) -> None:
@@ -228,15 +233,15 @@ def _erase_account(session: Session, subject: Subject, uow: UnitOfWork) -> None:
         if condition is not None:
             session.execute(delete(rows.table_of(BY_TABLE[name])).where(condition))
     table = rows.table_of(BY_TABLE["web_account"])
-    changed = update(table).where(table.c.person_id == subject.id)
+    statement = update(table).where(table.c.person_id == subject.id)
     values = {"login": f"erased-{secrets.token_hex(6)}", "password_hash": None, "address_mark": None}
-    session.execute(changed.values(**values, disabled_at=func.coalesce(table.c.disabled_at, uow.now)))
+    session.execute(statement.values(**values, disabled_at=func.coalesce(table.c.disabled_at, uow.now)))
 
 
 def _erase_person(session: Session, subject: Subject, reference: str, uow: UnitOfWork) -> None:
     table: Table = rows.table_of(BY_TABLE["org_person"])
-    changed = update(table).where(table.c.id == subject.id)
+    statement = update(table).where(table.c.id == subject.id)
     values = {"name": reference, "name_order": name_order(reference), "email": None}
-    session.execute(changed.values(**values, left_at=func.coalesce(table.c.left_at, uow.now)))
+    session.execute(statement.values(**values, left_at=func.coalesce(table.c.left_at, uow.now)))
     if session.scalar(select(table.c.name).where(table.c.id == subject.id)) != reference:
         raise PersonUnknown

@@ -1,4 +1,4 @@
-"""What anonymisation does to two-person approval requests, apart from replacing names."""
+"""Removes an anonymised person's email addresses from two-person approval requests, and closes pending ones."""
 
 from __future__ import annotations
 
@@ -23,24 +23,24 @@ def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> No
 
     Their name must already have been replaced by `reference`.
     """
-    marks = [reference, f'"{subject.id}"'] if subject.id else [reference]
+    markers = [reference, f'"{subject.id}"'] if subject.id else [reference]
     columns = (ChangeRequest.payload, ChangeRequest.differences, ChangeRequest.says)
-    about = select(ChangeRequest).where(
+    query = select(ChangeRequest).where(
         ChangeRequest.act.in_({*OF_HEADS, "account_access"}),
-        or_(*(column.contains(mark, autoescape=True) for column in columns for mark in marks)),
+        or_(*(column.contains(marker, autoescape=True) for column in columns for marker in markers)),
     )
-    present = uow.session.scalar(select(Person.email).filter_by(id=subject.id))
-    for request in uow.session.scalars(about.execution_options(populate_existing=True)).all():
+    current_email = uow.session.scalar(select(Person.email).filter_by(id=subject.id))
+    for request in uow.session.scalars(query.execution_options(populate_existing=True)).all():
         # An import lists many people, so only the rows about this one count.
         texts = [
             " ".join(f'"{value.code}"' for cell in row for value in cell)
             for row in read_differences(request.differences)
         ]
         texts += request.says.splitlines()
-        own = [text for text in texts if any(mark in text for mark in marks)]
-        if any(mark in request.payload for mark in marks):
-            own += [request.payload, request.says]
-        addresses = {one.lower() for one in _ADDRESS.findall(" ".join([present or "", *own]))}
+        person_texts = [text for text in texts if any(marker in text for marker in markers)]
+        if any(marker in request.payload for marker in markers):
+            person_texts += [request.payload, request.says]
+        addresses = {address.lower() for address in _ADDRESS.findall(" ".join([current_email or "", *person_texts]))}
         request.payload, request.differences, request.says = (
             _without(text, addresses, reference) for text in (request.payload, request.differences, request.says)
         )
@@ -48,4 +48,4 @@ def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> No
 
 
 def _without(text: str, addresses: set[str], reference: str) -> str:
-    return _ADDRESS.sub(lambda found: reference if found[0].lower() in addresses else found[0], text)
+    return _ADDRESS.sub(lambda match: reference if match[0].lower() in addresses else match[0], text)

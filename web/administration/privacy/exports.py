@@ -1,4 +1,4 @@
-"""All that is kept of one person, as JSON that a person can read: table by table, why, and the rows."""
+"""Exports one person's data as readable JSON, with the rows of each table and the reason for storing them."""
 
 from __future__ import annotations
 
@@ -18,30 +18,34 @@ from web.administration.privacy.table_descriptions import Kept, Sort
 
 FORM: Final = "saanphaen-person/1"
 _OWN_WORDS: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
-"""Tables whose data the person typed or was told; those of other tables hold what everybody in a process typed."""
+"""The tables whose data columns hold only what the person entered or was sent.
+
+In other tables, those columns hold what everybody in a process entered.
+"""
 Progress = Callable[[int, int], None]
 
 
 def export(
     session: Session, subject: Subject, now: dt.datetime, *, texts: bool, progress: Progress | None = None
 ) -> Iterator[str]:
-    """Write everything of one person, a piece at a time.
+    """Yield the JSON export of a person's data in chunks.
 
     Args:
-        session: Where.
-        subject: Who.
-        now: The moment that is written into it.
-        texts: Also rows of others in whose texts the person is named; not for the person's own page, where they would
-            show what others wrote in plans that the person may not see.
-        progress: Told how many tables of how many are done.
+        session: The database session.
+        subject: The person whose data is exported.
+        now: The time to record in the export.
+        texts: Also include other people's rows that mention the person. This must be off for a person's own export,
+            which would otherwise show what others wrote in plans that the person may not see.
+        progress: Receives the number of tables exported and their total.
     """
-    head = {"form": FORM, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
-    yield json.dumps(head, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
-    begun = False
-    for done, kept in enumerate(PERSONAL, 1):
-        for piece in _table(session, kept, subject, texts=texts):
-            yield piece if begun or piece[0] != "," else piece[1:]
-            begun = True
+    header = {"form": FORM, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
+    yield json.dumps(header, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
+    has_output = False
+    for done, description in enumerate(PERSONAL, 1):
+        for chunk in _table(session, description, subject, texts=texts):
+            # Each table begins with a comma, which the first table must not have.
+            yield chunk if has_output or chunk[0] != "," else chunk[1:]
+            has_output = True
         if progress is not None:
             progress(done, len(PERSONAL))
     yield "\n }\n}\n"
@@ -49,24 +53,29 @@ def export(
 
 def counts(session: Session, subject: Subject) -> dict[str, int]:
     """Count a person's own rows, table by table; tables without any are left out."""
-    found = person_rows.counts(session, ((kept, person_rows.own(kept, subject)) for kept in PERSONAL))
-    return {name: number for name, number in found.items() if number}
+    row_counts = person_rows.counts(
+        session, ((description, person_rows.own(description, subject)) for description in PERSONAL)
+    )
+    return {name: number for name, number in row_counts.items() if number}
 
 
-def _table(session: Session, kept: Kept, subject: Subject, *, texts: bool) -> Iterator[str]:
-    conditions = [person_rows.own(kept, subject), person_rows.named(session, kept, subject) if texts else None]
-    wanted = [condition for condition in conditions if condition is not None]
-    if not wanted:
+def _table(session: Session, description: Kept, subject: Subject, *, texts: bool) -> Iterator[str]:
+    conditions = [
+        person_rows.own(description, subject),
+        person_rows.named(session, description, subject) if texts else None,
+    ]
+    applicable = [condition for condition in conditions if condition is not None]
+    if not applicable:
         return
-    about = {"why": kept.why, "basis": kept.basis, "kept": kept.until}
-    hidden = () if texts or kept.table in _OWN_WORDS else kept.of(Sort.DATA)
-    opening = json.dumps(about, ensure_ascii=False)[:-1]
-    for name, within in sections(kept.table).items():
+    metadata = {"why": description.why, "basis": description.basis, "kept": description.until}
+    hidden = () if texts or description.table in _OWN_WORDS else description.of(Sort.DATA)
+    opening = json.dumps(metadata, ensure_ascii=False)[:-1]
+    for name, in_section in sections(description.table).items():
         separator = ""
-        for row in person_rows.rows(session, kept, or_(*wanted) & within, hidden=hidden):
+        for row in person_rows.rows(session, description, or_(*applicable) & in_section, hidden=hidden):
             if not separator:
                 yield f',\n  {json.dumps(name)}: {opening}, "rows": ['
-            yield f"{separator}\n   {json.dumps(with_aliases(session, kept.table, row), ensure_ascii=False)}"
+            yield f"{separator}\n   {json.dumps(with_aliases(session, description.table, row), ensure_ascii=False)}"
             separator = ","
         if separator:
             yield "]}"

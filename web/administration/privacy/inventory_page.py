@@ -7,18 +7,26 @@ from web.administration.privacy.table_descriptions import Sort, Way
 
 
 def as_markdown() -> str:
-    """Return the inventory as a Markdown table: what is personal, table by table."""
-    heads = ("table", "columns about persons", "why", "basis (PDPA)", "seen by", "kept", "when anonymised")
-    lines = [f"| {' | '.join(heads)} |", f"|{' --- |' * len(heads)}"]
-    for kept in INVENTORY:
-        if kept.way is Way.NONE:
+    """Return the inventory as a Markdown table with one row for each table that has personal data."""
+    headings = ("table", "columns about persons", "why", "basis (PDPA)", "seen by", "kept", "when anonymised")
+    lines = [f"| {' | '.join(headings)} |", f"|{' --- |' * len(headings)}"]
+    for entry in INVENTORY:
+        if entry.way is Way.NONE:
             continue
-        named = "; ".join(
-            f"{sort}: {', '.join(f'`{name}`' for name in names)}"
-            for sort in Sort
-            if sort is not Sort.PLAIN and (names := kept.of(sort))
+        personal_columns = "; ".join(
+            f"{kind}: {', '.join(f'`{name}`' for name in names)}"
+            for kind in Sort
+            if kind is not Sort.PLAIN and (names := entry.of(kind))
         )
-        cells = (f"`{kept.table}`", named, kept.why, kept.basis, kept.seen_by, kept.until, str(kept.way))
+        cells = (
+            f"`{entry.table}`",
+            personal_columns,
+            entry.why,
+            entry.basis,
+            entry.seen_by,
+            entry.until,
+            str(entry.way),
+        )
         lines.append(f"| {' | '.join(cells)} |")
-    others = ", ".join(f"`{kept.table}`" for kept in INVENTORY if kept.way is Way.NONE)
+    others = ", ".join(f"`{entry.table}`" for entry in INVENTORY if entry.way is Way.NONE)
     return "\n".join([*lines, "", f"Nothing about persons: {others}."])

@@ -1,4 +1,4 @@
-"""What the tables are called for the people whose data stand in them, and how long these are kept."""
+"""The labels and retention periods of the tables, as the pages about personal data show them."""
 
 from __future__ import annotations
 
@@ -248,9 +248,16 @@ _PROOF: Final = (
     "data_measure_change",
 )
 _PERSON: Final = (
-    "org_person", "org_words", "web_account", "web_identity", "web_second_factor", "web_recovery_code",
-    "note_preference", "note_mute", "note_address",
-)  # fmt: skip
+    "org_person",
+    "org_words",
+    "web_account",
+    "web_identity",
+    "web_second_factor",
+    "web_recovery_code",
+    "note_preference",
+    "note_mute",
+    "note_address",
+)
 KEPT_WORDS: Final[dict[str, LazyString]] = {
     **dict.fromkeys(TABLE_WORDS, _PLAN),
     **dict.fromkeys(_BY_ITSELF, _SET),

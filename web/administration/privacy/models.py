@@ -1,4 +1,4 @@
-"""The record of what was done with the data of persons (web_privacy_act): append-only."""
+"""The append-only log of actions on personal data (web_privacy_act)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 
 class PrivacyAct(Base):
-    """One export, anonymisation or sweep: whose data, by whom, in which capacity, why, and how many rows."""
+    """One export, anonymisation or purge, with the person concerned, the actor, the reason and the row counts."""
 
     __tablename__ = "web_privacy_act"
     __table_args__ = (Index("ix_web_privacy_act_person_id", "person_id"),)
@@ -21,7 +21,7 @@ class PrivacyAct(Base):
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     kind: Mapped[str] = mapped_column(String(20))  # export, anonymise, sweep_reads
-    person_id: Mapped[str] = mapped_column(String(64))  # empty for a sweep
+    person_id: Mapped[str] = mapped_column(String(64))  # empty for a purge
     actor: Mapped[str] = mapped_column(String(64))
     capacity: Mapped[str] = mapped_column(String(100))
     reason: Mapped[str] = mapped_column(Text())

@@ -1,4 +1,4 @@
-"""Whose data: a person of the organisation, and the ways in which people write the name."""
+"""Identifies the person whose data is exported or anonymised, and the spellings of their name."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _TITLES: Final = re.compile(
 _REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
 _SHORTEST: Final = 5
 ERASED_ID: Final = re.compile(re.escape(ERASED) + r"[0-9A-F]{8}\]")
-"""What stands where a name was taken out; the number is drawn, and leads nowhere."""
+"""Matches the reference that replaces an anonymised name. Its number is random and cannot be traced."""
 
 
 class PersonUnknown(DomainError):
@@ -34,7 +34,10 @@ class PersonUnknown(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """A person with the names to look for, the longest first; without an id somebody who is only named in texts."""
+    """A data subject and the names to search for, longest first.
+
+    `id` is empty for somebody who is not in the staff register and is only mentioned in texts.
+    """
 
     id: str
     name: str
@@ -42,15 +45,15 @@ class Subject:
 
     @property
     def is_erased(self) -> bool:
-        """Whether the name was taken out already."""
+        """Whether the person has already been anonymised."""
         return ERASED_ID.fullmatch(self.name) is not None
 
 
 def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) -> Subject:
-    """Return a person with the names under which texts may know them: as registered, without title, and those given.
+    """Return a person with their registered name, that name without a title, former names and those in `also`.
 
     Raises:
-        PersonUnknown: There is none with this id.
+        PersonUnknown: There is no person with this ID.
     """
     person = session.get(Person, person_id)
     if person is None:
@@ -60,16 +63,20 @@ def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) 
 
 
 def named_subject(name: str, *, also: Sequence[str] = ()) -> Subject:
-    """Return somebody who is no person of the organisation: a speaker or guest of a consultation."""
+    """Return a subject who is not in the staff register, such as a speaker or guest at a consultation."""
     return Subject("", name.strip(), _names(name.strip(), also))
 
 
 def _names(name: str, also: Sequence[str]) -> tuple[str, ...]:
     if ERASED_ID.fullmatch(name):
         return ()
-    wanted = {name, *(other.strip() for other in also)}
-    for full in (name, _REMARK.sub("", name)):
-        bare = _TITLES.sub("", full).strip()
-        if " " in bare:  # one word alone could be anybody's, or no name at all
-            wanted |= {full, bare}
-    return tuple(sorted((each for each in wanted if len(each) >= _SHORTEST), key=lambda each: (-len(each), each)))
+    variants = {name, *(other.strip() for other in also)}
+    for full_name in (name, _REMARK.sub("", name)):
+        without_title = _TITLES.sub("", full_name).strip()
+        if " " in without_title:  # A single word could be somebody else's name, or an ordinary word.
+            variants |= {full_name, without_title}
+    return tuple(
+        sorted(
+            (variant for variant in variants if len(variant) >= _SHORTEST), key=lambda variant: (-len(variant), variant)
+        )
+    )

@@ -1,4 +1,4 @@
-"""Finds the rows of one person in all tables of the inventory: their own, and those in whose texts they are named."""
+"""Finds the rows that belong to a person or mention their name, in all tables of the inventory."""
 
 from __future__ import annotations
 
@@ -15,48 +15,48 @@ from web.administration.privacy.table_descriptions import Kept, Sort
 from web.administration.privacy.tables import table
 
 WRITTEN: Final = (Sort.NAME, Sort.TEXT, Sort.DATA)
-"""Sorts of columns in which a name may stand."""
+"""The kinds of column that can contain a person's name."""
 _AT_ONCE: Final = 500
 
 
 def table_of(kept: Kept) -> Table:
-    """Return the table of an entry."""
+    """Return the SQLAlchemy table that an inventory entry describes."""
     return table(kept.table)
 
 
 def own(kept: Kept, subject: Subject) -> ColumnElement[bool] | None:
-    """Return the condition that a row is about the person by id or account; None where no row can be."""
+    """Return the SQL condition for rows that refer to the person by ID or account, or None if none can."""
     if not subject.id:
         return None
-    rows_of = table_of(kept)
-    found = [rows_of.c[name] == subject.id for name in kept.of(Sort.PERSON)]
-    marked = [f"u:{subject.id}", f"h:{subject.id}"]  # as who may take a task, and as who has handed it on
-    found += [rows_of.c[name].in_(marked) for name in kept.of(Sort.PERSON) if name == "candidate"]
-    if "account_id" in rows_of.c:
+    sql_table = table_of(kept)
+    conditions = [sql_table.c[name] == subject.id for name in kept.of(Sort.PERSON)]
+    candidate_keys = [f"u:{subject.id}", f"h:{subject.id}"]  # "u:" may claim a task, and "h:" has handed it on.
+    conditions += [sql_table.c[name].in_(candidate_keys) for name in kept.of(Sort.PERSON) if name == "candidate"]
+    if "account_id" in sql_table.c:
         accounts = table("web_account")
         account = select(accounts.c.id).where(accounts.c.person_id == subject.id)
-        found.append(rows_of.c.account_id.in_(account))
-    return or_(*found) if found else None
+        conditions.append(sql_table.c.account_id.in_(account))
+    return or_(*conditions) if conditions else None
 
 
 def named(session: Session, kept: Kept, subject: Subject) -> ColumnElement[bool] | None:
-    """Return the condition that a row names the person in a text; None where no row can."""
-    rows_of = table_of(kept)
-    found = [
-        stands_in(session, rows_of.c[column], as_written(kept, column, name))
+    """Return the SQL condition for rows whose texts contain the person's name, or None if none can."""
+    sql_table = table_of(kept)
+    conditions = [
+        stands_in(session, sql_table.c[column], as_written(kept, column, name))
         for column in kept.of(*WRITTEN)
         for name in subject.names
     ]
-    return or_(*found) if found else None
+    return or_(*conditions) if conditions else None
 
 
 def as_written(kept: Kept, column: str, text: str) -> str:
-    """Return a text as it is written in a column: in JSON its quotation marks are escaped."""
+    """Return a text as a column stores it, which means escaped if the column holds JSON."""
     return json.dumps(text, ensure_ascii=False)[1:-1] if kept.columns[column] is Sort.DATA else text
 
 
 def stands_in(session: Session, column: ColumnElement[Any], text: str) -> ColumnElement[bool]:
-    """Return the condition that a text stands in a column, whatever signs it is made of."""
+    """Return the SQL condition that a column contains a text literally, whatever characters the text has."""
     if session.connection().dialect.name == "sqlite":
         return func.instr(column, text.encode() if str(column.type) == "BLOB" else text) > 0
     if column.type.python_type is bytes:
@@ -67,10 +67,10 @@ def stands_in(session: Session, column: ColumnElement[Any], text: str) -> Column
 def counts(session: Session, conditions: Iterable[tuple[Kept, ColumnElement[bool] | None]]) -> dict[str, int]:
     """Count the rows of several tables by their section in reports, with one statement."""
     counted = {
-        name: select(func.count()).select_from(table_of(kept)).where(condition, within).scalar_subquery()
-        for kept, condition in conditions
+        name: select(func.count()).select_from(table_of(description)).where(condition, within).scalar_subquery()
+        for description, condition in conditions
         if condition is not None
-        for name, within in sections(kept.table).items()
+        for name, within in sections(description.table).items()
     }
     return dict(zip(counted, session.execute(select(*counted.values())).one(), strict=True)) if counted else {}
 
@@ -78,16 +78,16 @@ def counts(session: Session, conditions: Iterable[tuple[Kept, ColumnElement[bool
 def rows(
     session: Session, kept: Kept, condition: ColumnElement[bool], *, hidden: Collection[str] = ()
 ) -> Iterator[Mapping[str, object]]:
-    """Walk through rows, without what is secret and without the hidden columns."""
-    rows_of = table_of(kept)
+    """Yield the matching rows as JSON data, without the secret and the `hidden` columns."""
+    sql_table = table_of(kept)
     hidden = {*hidden, *kept.of(Sort.SECRET)}
-    shown = [column for column in rows_of.c if column.name not in hidden and column.name != "hash"]
-    statement = select(*shown).where(condition).order_by(*rows_of.primary_key.columns)
+    columns = [column for column in sql_table.c if column.name not in hidden and column.name != "hash"]
+    statement = select(*columns).where(condition).order_by(*sql_table.primary_key.columns)
     yield from _as_json(session.execute(statement, execution_options={"yield_per": _AT_ONCE}))
 
 
-def _as_json(found: Iterable[Row[Any]]) -> Iterator[Mapping[str, object]]:
-    for row in found:
+def _as_json(result: Iterable[Row[Any]]) -> Iterator[Mapping[str, object]]:
+    for row in result:
         yield {name: _plain(value) for name, value in row._mapping.items()}  # noqa: SLF001 (the library's public name)
 
 

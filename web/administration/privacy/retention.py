@@ -1,4 +1,4 @@
-"""What is over its time: counted, and removed in small transactions when it is asked for."""
+"""Counts and purges expired data. The purge uses small transactions."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ from workflows.plans.editions.files import unused_of
 _AT_ONCE: Final = 1_000
 _FILES_AT_ONCE: Final = 200
 UNUSED_FOR: Final = dt.timedelta(days=1)
-"""How long bytes without a plan stay: whoever is uploading the same ones just now has referred to them by then."""
+"""How long an unreferenced file is kept, so that an upload in progress has time to store its reference."""
 Progress = Callable[[int, int], None]
 
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """Rows of a table that are over their time before a moment."""
+    """A rule whose condition `over` selects the rows of a table that expired before the time `before`."""
 
     table: str
     before: dt.datetime
@@ -51,14 +51,14 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class Swept:
-    """How much of one kind is over its time; removed, unless it was a look only."""
+    """The number of expired items of one kind that were counted or purged."""
 
     kind: str
     count: int
 
 
 def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
-    """Return what is over its time at a moment, by the settings."""
+    """Return the retention rules for the given settings and time."""
     return [
         _rule("note_notification", "created_at", now - settings.keep_notifications),
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
@@ -89,33 +89,33 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
 
 
 def look(engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> list[Swept]:
-    """Count what is over its time; nothing is changed."""
+    """Count the expired rows and files without changing anything."""
     with engine.reading() as read:
-        found = [Swept(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
-    return [*found, Swept("files", sum(len(paths) for paths in _unused(engine, store)))]
+        counts = [Swept(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
+    return [*counts, Swept("files", sum(len(paths) for paths in _unused(engine, store)))]
 
 
 def sweep(
     engine: ProcessEngine, settings: Settings, store: DirectoryStore, *, progress: Progress | None = None
 ) -> list[Swept]:
-    """Remove what is over its time, a thousand rows in a transaction; who waits for the database waits for no more."""
+    """Delete expired rows and files. Each transaction deletes one small batch, so other writers wait only briefly."""
     with engine.reading() as read:
-        wanted = rules(settings, read.now)
-        total = sum(_count(read.session, rule) for rule in wanted)
-    done: list[Swept] = []
+        retention_rules = rules(settings, read.now)
+        total = sum(_count(read.session, rule) for rule in retention_rules)
+    counts: list[Swept] = []
     removed = 0
-    for rule in wanted:
+    for rule in retention_rules:
         count = 0
         while batch := _remove(engine, rule):
             count += batch
             removed += batch
             if progress is not None:
                 progress(removed, max(total, removed))
-        done.append(Swept(rule.section or rule.table, count))
-    gone = 0
+        counts.append(Swept(rule.section or rule.table, count))
+    removed_files = 0
     for paths in _unused(engine, store):
-        gone += len(store.remove_unused(paths, before=_before()))
-    return [*done, Swept("files", gone)]
+        removed_files += len(store.remove_unused(paths, before=_before()))
+    return [*counts, Swept("files", removed_files)]
 
 
 def _rule(name: str, column: str, before: dt.datetime) -> Rule:
@@ -149,20 +149,20 @@ def _count(session: Session, rule: Rule) -> int:
 
 
 def _remove(engine: ProcessEngine, rule: Rule) -> int:
-    rows = table(rule.table)
-    key = rows.primary_key.columns
+    sql_table = table(rule.table)
+    key = sql_table.primary_key.columns
     with engine.unit_of_work(SYSTEM) as uow:
         keys = uow.session.execute(select(*key).where(rule.over).limit(_AT_ONCE)).all()
         if keys and rule.table == "plan_file_read":
             _announce(uow.session, rule, len(keys), uow.now)
         if keys:
-            chosen = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([one[0] for one in keys])
-            uow.session.execute(delete(rows).where(chosen, rule.over))  # a row may be in use again by now
+            in_batch = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([row[0] for row in keys])
+            uow.session.execute(delete(sql_table).where(in_batch, rule.over))  # a row may be in use again by now
         return len(keys)
 
 
 def _announce(session: Session, rule: Rule, count: int, now: dt.datetime) -> None:
-    """Say first up to when readings are removed: the database lets only those go."""
+    """Log the cut-off time for purging file access records, because the database allows only logged purges."""
     until = rule.before.astimezone(dt.UTC).strftime("%Y-%m-%d %H:%M:%S.%f+00")
     session.add(
         PrivacyAct(
@@ -179,7 +179,7 @@ def _announce(session: Session, rule: Rule, count: int, now: dt.datetime) -> Non
 
 
 def _unused(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]]:
-    """Walk through bytes that no plan refers to, a batch at a time, and through what was never received to its end."""
+    """Yield the stored files that nothing refers to in batches, followed by the abandoned uploads."""
     batch: list[Path] = []
     for path in store.held():
         batch.append(path)
@@ -199,4 +199,4 @@ def _without_plan(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
 
 
 def _before() -> float:
-    return (SystemClock().now() - UNUSED_FOR).timestamp()  # as the file system counts
+    return (SystemClock().now() - UNUSED_FOR).timestamp()  # File times follow the real clock.

@@ -1,4 +1,4 @@
-"""What is said of a table that keeps something of persons: what its columns are, and how it goes."""
+"""Types that describe the personal data in a table, and how anonymisation treats it."""
 
 from __future__ import annotations
 
@@ -7,32 +7,32 @@ from enum import StrEnum
 
 
 class Sort(StrEnum):
-    """What a column says about persons."""
+    """The kind of personal data that a column holds."""
 
-    PERSON = "person"  # an id that says nothing by itself
-    NAME = "name"  # a person by name
-    CONTACT = "contact"  # an address for mail, an account name
+    PERSON = "person"  # a person ID, which reveals nothing by itself
+    NAME = "name"  # a person's name
+    CONTACT = "contact"  # an email address or account name
     SECRET = "secret"  # noqa: S105 (the name of a sort): password and the like, hashed or sealed; never handed out
-    TRACE = "trace"  # where and with what somebody was: network address, browser
-    TEXT = "text"  # what people typed; may name persons
-    DATA = "data"  # the same, structured (JSON)
+    TRACE = "trace"  # an IP address or browser identification
+    TEXT = "text"  # free text, which may name people
+    DATA = "data"  # structured input (JSON), which may name people
     PLAIN = "plain"  # nothing about a person
 
 
 class Way(StrEnum):
-    """How the data of one person go when they are anonymised."""
+    """How anonymisation treats a person's data in a table."""
 
-    ERASED = "erased"  # values are emptied, or give way to a reference that says nothing
-    DELETED = "deleted"  # the person's rows go
-    REPLACED = "replaced"  # rows stay, names in them give way to that reference
-    ATTESTED = "attested"  # the same in the audit trail, which still proves itself
-    BY_LAW = "by law"  # rows stay as they are: acts of an office; persons stand in them by an id that says nothing
-    NONE = "none"  # nothing personal is in it
+    ERASED = "erased"  # Values are emptied or replaced by an anonymous reference.
+    DELETED = "deleted"  # The person's rows are deleted.
+    REPLACED = "replaced"  # Rows stay, and names in them are replaced by the reference.
+    ATTESTED = "attested"  # Names in the audit log are replaced, and the log remains verifiable.
+    BY_LAW = "by law"  # Rows are official records and stay unchanged. They identify people by ID.
+    NONE = "none"  # The table has no personal data.
 
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """One table."""
+    """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment (`way`)."""
 
     table: str
     why: str
@@ -42,6 +42,6 @@ class Kept:
     way: Way
     columns: dict[str, Sort]
 
-    def of(self, *sorts: Sort) -> list[str]:
-        """Return the columns of these sorts."""
-        return [name for name, sort in self.columns.items() if sort in sorts]
+    def of(self, *kinds: Sort) -> list[str]:
+        """Return the names of the columns of these kinds."""
+        return [name for name, kind in self.columns.items() if kind in kinds]

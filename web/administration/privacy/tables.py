@@ -1,4 +1,4 @@
-"""All tables of the product at hand, whichever room they belong to."""
+"""Looks up any of the application's tables by name. It imports the models so that their tables are registered."""
 
 from __future__ import annotations
 
@@ -38,16 +38,36 @@ from workflows.plans.seals import models as seals
 from workflows.simulation.test_runs import models as trials
 
 ROOMS: Final = (
-    accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
-    opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
+    accounts,
+    operations,
+    privacy,
+    processes,
+    tasks,
+    calendar,
+    clocks,
+    content,
+    deadlines,
+    notifications,
+    opinions,
+    organization,
+    plans,
+    recounts,
+    trials,
+    core,
+    imports,
+    data_requests,
+    releases,
+    subscriptions,
     invitations,
-    national, delivery,
-    ministries, screening,
+    national,
+    delivery,
+    ministries,
+    screening,
     project_changes,
     partnerships,
     service_accounts,
     seals,
-)  # fmt: skip
+)
 """The modules whose import registers the tables."""
 
 

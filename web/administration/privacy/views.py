@@ -1,4 +1,4 @@
-"""Pages about data of persons: one's own for everybody; those of one person and taking them out for administrators."""
+"""Pages on which users see their own personal data, and administrators export or anonymise a person's data."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ blueprint = Blueprint("privacy", __name__)
 
 @dataclass(slots=True)
 class Wish:
-    """An anonymisation as it was typed, with what is wrong with it."""
+    """The input of the form for exporting or anonymising a person, with its validation errors."""
 
     reason: str = ""
     also: str = ""
@@ -44,76 +44,76 @@ class Wish:
 
     @property
     def names(self) -> list[str]:
-        """The other ways in which the name is written, one a line."""
+        """The other spellings of the name, which are entered one per line."""
         return [line.strip() for line in self.also.splitlines() if line.strip()]
 
 
 @blueprint.get("/my-data")
 @signed_in
 def mine() -> str:
-    """Show what is kept of oneself, why and how long."""
+    """Show which data is stored about the current user, why and for how long."""
     with reading() as read:
         subject = find_subject(read.session, current_user.person_id)
-        found = counts(read.session, subject)
+        row_counts = counts(read.session, subject)
         person = read.session.get(Person, subject.id)
-        shown = [
-            (TABLE_WORDS[table], number, KEPT_WORDS[table]) for table, number in found.items() if table in TABLE_WORDS
+        rows = [
+            (TABLE_WORDS[table], number, KEPT_WORDS[table])
+            for table, number in row_counts.items()
+            if table in TABLE_WORDS
         ]
-        return render_template(
-            "privacy/mine.html", subject=subject, email=person.email if person else None, shown=shown
-        )
+        return render_template("privacy/mine.html", subject=subject, email=person.email if person else None, shown=rows)
 
 
 @blueprint.post("/my-data/file")
 @signed_in
 def my_file() -> Response:
-    """Send everything that is kept of oneself as a file."""
+    """Download all data that is stored about the current user."""
 
-    def give(uow: Reading) -> str:
+    def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, current_user.person_id)
         record_act(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
         return "".join(export(uow.session, subject, uow.now, texts=False))
 
-    return _as_file(transact(give))
+    return _as_file(transact(record_and_export))
 
 
 @blueprint.get("/privacy")
 @requires_role(ADMINISTRATOR)
 def index() -> str:
-    """Offer a search for persons, and those who have left."""
+    """Show the search for people, and list those who have left."""
     return _people("")
 
 
 @blueprint.post("/privacy")
 @requires_role(ADMINISTRATOR)
 def find() -> str:
-    """Find a person by name; sent as a form, because a name does not belong into an address."""
+    """Find a person by name. This uses POST to keep names out of URLs."""
     return _people(request.form.get("name", "").strip()[:100])
 
 
-def _people(wanted: str) -> str:
+def _people(search_text: str) -> str:
     with reading() as read:
         people = whole_register(read)
-        by_id = people.chosen(wanted) if wanted else None
-        found = Hits((by_id,)) if by_id else people.find(wanted) if wanted else _gone(read)
-        return render_template("privacy/index.html", found=found, wanted=wanted)
+        by_id = people.chosen(search_text) if search_text else None
+        hits = Hits((by_id,)) if by_id else people.find(search_text) if search_text else _gone(read)
+        return render_template("privacy/index.html", found=hits, wanted=search_text)
 
 
 def _gone(read: Reading) -> Hits:
-    """Return who has left, the last one first: whose data may be due to go."""
-    left = (
+    """Return the people who have left, most recent first. Their data may be due for anonymisation."""
+    query = (
         select(Person).where(HAS_LEFT, Person.left_at <= read.now).order_by(Person.left_at.desc()).limit(MOST_FOUND + 1)
     )
-    people = read.session.scalars(left).all()
-    when = [_("left %(when)s", when=long_date(one.left_at)) if one.left_at else "" for one in people]
-    options = tuple(Option(one.name, one.id, explain=said) for one, said in zip(people, when, strict=True))
+    people = read.session.scalars(query).all()
+    notes = [_("left %(when)s", when=long_date(leaver.left_at)) if leaver.left_at else "" for leaver in people]
+    options = tuple(Option(leaver.name, leaver.id, explain=note) for leaver, note in zip(people, notes, strict=True))
     return Hits(options[:MOST_FOUND], more=len(people) > MOST_FOUND)
 
 
 @blueprint.get("/privacy/<person_id>")
 @requires_role(ADMINISTRATOR)
 def person(person_id: str) -> str:
-    """Show what is kept of a person, what would go and what stays by law."""
+    """Show a person's stored data, which of it anonymisation would remove, and which the law requires keeping."""
     with reading() as read:
         return _person_page(read, person_id, Wish())
 
@@ -121,77 +121,77 @@ def person(person_id: str) -> str:
 @blueprint.post("/privacy/<person_id>/file")
 @requires_role(ADMINISTRATOR)
 def file(person_id: str) -> Response | tuple[str, int]:
-    """Send everything that is kept of a person as a file; with a reason, which is kept."""
-    wish = Wish(reason=request.form.get("reason", "").strip())
-    _check_reason(wish)
-    if wish.errors:
+    """Download all data that is stored about a person. A reason is required and logged."""
+    form = Wish(reason=request.form.get("reason", "").strip())
+    _check_reason(form)
+    if form.errors:
         with reading() as read:
-            return _person_page(read, person_id, wish, about="export"), 422
+            return _person_page(read, person_id, form, about="export"), 422
 
-    def give(uow: Reading) -> str:
+    def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, person_id)
-        record_act(uow, "export", subject, reason=wish.reason, counts=counts(uow.session, subject))
+        record_act(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
         return "".join(export(uow.session, subject, uow.now, texts=True))
 
-    return _as_file(transact(give))
+    return _as_file(transact(record_and_export))
 
 
 @blueprint.post("/privacy/<person_id>/anonymise")
 @requires_role(ADMINISTRATOR)
 def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
-    """Take a person out of what is kept."""
-    wish = Wish(
+    """Anonymise a person, after asking for confirmation."""
+    form = Wish(
         reason=request.form.get("reason", "").strip(),
         also=whole(request.form.get("also", ""), LONGEST_NAMES),
         sure=bool(request.form.get("sure")),
     )
-    _check_reason(wish)
-    proceeds = not wish.errors and GO_BACK not in request.form
-    if proceeds and not wish.sure:
+    _check_reason(form)
+    proceeds = not form.errors and GO_BACK not in request.form
+    if proceeds and not form.sure:
         with reading() as read:
-            subject = find_subject(read.session, person_id, also=wish.names)
-            shown = {"subject": subject, "found": preview(read, subject), "words": TABLE_WORDS, "wish": wish}
-            return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **shown), 422
+            subject = find_subject(read.session, person_id, also=form.names)
+            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_WORDS, "wish": form}
+            return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
     if proceeds:
         try:
-            done = transact(
-                lambda uow: anonymise(uow, find_subject(uow.session, person_id, also=wish.names), reason=wish.reason)
+            result = transact(
+                lambda uow: anonymise(uow, find_subject(uow.session, person_id, also=form.names), reason=form.reason)
             )
         except (StillActing, NothingToErase):
-            wish.errors["reason"] = _("In the meantime something has changed: look again at what is shown above.")
+            form.errors["reason"] = _("In the meantime something has changed: look again at what is shown above.")
         else:
             flash(
-                _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=done.reference), "done"
+                _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=result.reference), "done"
             )
             return redirect(url_for("privacy.index"), code=303)
     with reading() as read:
-        return _person_page(read, person_id, wish), 422
+        return _person_page(read, person_id, form), 422
 
 
-def _person_page(read: Reading, person_id: str, wish: Wish, *, about: str = "anonymise") -> str:
-    subject = find_subject(read.session, person_id, also=wish.names)
-    found = preview(read, subject)
+def _person_page(read: Reading, person_id: str, form: Wish, *, about: str = "anonymise") -> str:
+    subject = find_subject(read.session, person_id, also=form.names)
+    impact = preview(read, subject)
     return render_template(
         "privacy/person.html",
         subject=subject,
-        found=found,
-        positions=[directory().group_title(read.session, position) for position in found.positions],
+        found=impact,
+        positions=[directory().group_title(read.session, position) for position in impact.positions],
         own=counts(read.session, subject),
         words=TABLE_WORDS,
         kept=KEPT_WORDS,
-        wish=wish,
+        wish=form,
         about=about,
     )
 
 
-def _check_reason(wish: Wish) -> None:
-    if not wish.reason:
-        wish.errors["reason"] = _("Enter a reason. It is kept permanently.")
-    elif len(wish.reason) > LONGEST_REASON:
-        wish.errors["reason"] = _("The reason is longer than 1,000 characters: shorten it.")
+def _check_reason(form: Wish) -> None:
+    if not form.reason:
+        form.errors["reason"] = _("Enter a reason. It is kept permanently.")
+    elif len(form.reason) > LONGEST_REASON:
+        form.errors["reason"] = _("The reason is longer than 1,000 characters: shorten it.")
 
 
 def _as_file(content: str) -> Response:
-    answer = download(content.encode(), "personal-data.json", "application/json")
-    answer.headers["Content-Security-Policy"] = "default-src 'none'; frame-ancestors 'none'; sandbox"
-    return answer
+    response = download(content.encode(), "personal-data.json", "application/json")
+    response.headers["Content-Security-Policy"] = "default-src 'none'; frame-ancestors 'none'; sandbox"
+    return response

@@ -1,4 +1,4 @@
-"""The worker's part: once a day what is over its time is removed."""
+"""The worker's daily purge of expired data."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ EVERY: Final = dt.timedelta(days=1)
 
 
 class DailySweep:
-    """Called after every look of the worker; sweeps at the first one and then once a day."""
+    """Purges expired data at the worker's first poll and then once a day. The worker calls it after every poll."""
 
     def __init__(self, engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> None:
         self._engine, self._settings, self._store = engine, settings, store
         self._last: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:
-        """Sweep when a day has passed, or the clock was set back; what fails is tried again after the next one."""
+        """Purge if a day has passed or the clock was set back. A failed purge is retried a day later."""
         if self._last is not None and self._last <= now < self._last + EVERY:
             return
         self._last = now
         try:
-            swept = sweep(self._engine, self._settings, self._store)
+            counts = sweep(self._engine, self._settings, self._store)
         except (DatabaseUnavailable, OSError) as error:
             log.warning("sweep_failed", kind=type(error).__name__)
             return
-        log.info("swept", **{each.kind: each.count for each in swept if each.count})
+        log.info("swept", **{expired.kind: expired.count for expired in counts if expired.count})

@@ -1,4 +1,4 @@
-"""The messages for the error codes of what other systems submit."""
+"""The messages for the error codes of submissions from other systems."""
 
 from __future__ import annotations
 

@@ -101,8 +101,8 @@ def index() -> str:
     """List the accounts, newest first."""
     settings = composition().settings
     with reading() as read:
-        found = queries.list_accounts(read.session, limit=PAGE_SIZE + 1, before=int_cursor("before"))
-        accounts, page = cursor_page("before", found, PAGE_SIZE, lambda account: account.id)
+        candidates = queries.list_accounts(read.session, limit=PAGE_SIZE + 1, before=int_cursor("before"))
+        accounts, page = cursor_page("before", candidates, PAGE_SIZE, lambda account: account.id)
         rows = [
             (one, words.unit_label(read, one.unit), queries.state_of(one, read.now), queries.last_day_of(one))
             for one in accounts
@@ -144,7 +144,7 @@ def token(service_id: int) -> ResponseReturnValue:
 @blueprint.post("/<int:service_id>/revoke")
 @requires_role(ADMINISTRATOR)
 def revoke(service_id: int) -> ResponseReturnValue:
-    """End an account at once."""
+    """Revoke an account immediately."""
     transact(lambda uow: commands.revoke(uow, service_id))
     return _back(_("The service account is revoked. Its token no longer works."), "done")
 

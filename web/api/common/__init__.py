@@ -1,1 +1,1 @@
-"""What all parts of the API share: authentication, error responses and limits."""
+"""Authentication, error responses and limits, which all parts of the API share."""

@@ -93,10 +93,11 @@ def _check_access() -> None:
 
 
 def _presented_hash() -> str:
-    sent = request.authorization if request.headers.get("Authorization", "").isascii() else None
-    if sent is None or sent.type not in {"basic", "bearer"}:
+    """Return the hash of the account token behind the request's credentials, or "" if they are unusable."""
+    credentials = request.authorization if request.headers.get("Authorization", "").isascii() else None
+    if credentials is None or credentials.type not in {"basic", "bearer"}:
         return ""
-    token = (sent.password if sent.type == "basic" else sent.token) or ""
+    token = (credentials.password if credentials.type == "basic" else credentials.token) or ""
     if token.startswith(TOKEN_PREFIX):
         return hash_of(token)
     try:

@@ -74,8 +74,8 @@ def _problem_of(error: Exception) -> ApiProblem:
     if isinstance(error, DatabaseUnavailable | OperationalError | InterfaceError):
         return _from_outage(error)
     if isinstance(error, DeploymentRejected):
-        errors = [one for one in error.problems if one.severity == "error"] or error.problems
-        lines = (f"{one.summary} {one.remedy}" for one in errors)
+        errors = [problem for problem in error.problems if problem.severity == "error"] or error.problems
+        lines = (f"{problem.summary} {problem.remedy}" for problem in errors)
         return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
         status = status_of(error)

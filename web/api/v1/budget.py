@@ -1,4 +1,4 @@
-"""Budget years, and their projects with money and progress."""
+"""The API's operations for budget years, and for their projects with amounts and progress."""
 
 from __future__ import annotations
 
@@ -153,14 +153,14 @@ class _Filter(Paging):
 @operation("GET /budget-years", page_of(BudgetYear), query=_Filter)
 def list_budget_years(query: Json) -> Json:
     """List budget years. An office gets those in which it owns a project."""
-    wanted = select(models.BudgetYear).where(budget_access(caller()).years())
+    statement = select(models.BudgetYear).where(budget_access(caller()).years())
     if "unit" in query:
-        wanted = wanted.filter_by(unit=query["unit"])
+        statement = statement.filter_by(unit=query["unit"])
     if "fiscal_year" in query:
-        wanted = wanted.filter_by(fiscal_year=to_buddhist_year(query["fiscal_year"]))
+        statement = statement.filter_by(fiscal_year=to_buddhist_year(query["fiscal_year"]))
     with reading() as read:
-        page = by_id(read.session, wanted, models.BudgetYear.id, query)
-        return page | {"items": [_year(one) for one in page["items"]]}
+        page = by_id(read.session, statement, models.BudgetYear.id, query)
+        return page | {"items": [_year(year) for year in page["items"]]}
 
 
 @operation("GET /budget-years/<id:year_id>", BudgetTotals)
@@ -170,18 +170,20 @@ def get_budget_year(_query: Json, year_id: int) -> object:
     with reading() as read:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
-        position, control = position_of(session, year_id), None
+        position, comptroller_money = position_of(session, year_id), None
         money = breakdown_of(position)
         if is_whole := access.may_read(year.unit):
-            control = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
+            comptroller_money = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
         else:
-            owned = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
-            total = summed(one for key, one in position.projects.items() if key in owned)
+            owned_ids = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
+            total = summed(amounts for project_id, amounts in position.projects.items() if project_id in owned_ids)
             money = breakdown_of(position, total)
-            days = {day for key, day in spending_dates(session, year_id, position).items() if key in owned}
+            days = {
+                day for project_id, day in spending_dates(session, year_id, position).items() if project_id in owned_ids
+            }
             position = replace(position, total=total, spending_days=sorted(days))
-        own = own_money(position)
-        sources = filter(None, (control, own))
+        ledger_money = own_money(position)
+        sources = filter(None, (comptroller_money, ledger_money))
         leading = max(sources, key=lambda source: (source.paid is not None, source.as_of), default=None)
         return Extended(
             _year(year),
@@ -189,8 +191,8 @@ def get_budget_year(_query: Json, year_id: int) -> object:
             satang=Extended(position.total, uncommitted=money.uncommitted),
             breakdown=money,
             spending_as_of=min(position.spending_days, default=None),
-            comptroller_general=Extended(control, satang=control) if control else None,
-            leading_source="ledger" if leading is own else "comptroller_general",
+            comptroller_general=Extended(comptroller_money, satang=comptroller_money) if comptroller_money else None,
+            leading_source="ledger" if leading is ledger_money else "comptroller_general",
         )
 
 
@@ -206,15 +208,15 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
         paid_on = spending_dates(session, year_id, position)
         items = [
             Extended(
-                one,
-                satang=position.projects.get(one.id, Position()),
-                breakdown=project_breakdown(position, one.id),
-                status=status_of(one, position, statuses.get(one.id)),
-                spending_as_of=paid_on.get(one.id),
-                accepts_progress=is_followed(one, position.projects.get(one.id)),
-                progress=statuses.get(one.id),
+                project,
+                satang=position.projects.get(project.id, Position()),
+                breakdown=project_breakdown(position, project.id),
+                status=status_of(project, position, statuses.get(project.id)),
+                spending_as_of=paid_on.get(project.id),
+                accepts_progress=is_followed(project, position.projects.get(project.id)),
+                progress=statuses.get(project.id),
             )
-            for one in page["items"]
+            for project in page["items"]
         ]
     return page | {"items": items}
 

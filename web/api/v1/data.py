@@ -85,20 +85,20 @@ class _Values(Paging):
 @operation("GET /measures", page_of(Measure), query=_Measures)
 def list_measures(query: Json) -> Json:
     """List the measures that are not archived."""
-    wanted = select(models.Measure).where(measures_of(caller()))
+    statement = select(models.Measure).where(measures_of(caller()))
     if "unit" in query:
-        wanted = wanted.filter_by(catalogue=query["unit"])
+        statement = statement.filter_by(catalogue=query["unit"])
     with reading() as read:
-        return by_id(read.session, wanted, models.Measure.id, query)
+        return by_id(read.session, statement, models.Measure.id, query)
 
 
 @operation("GET /measures/<id:measure_id>/series", page_of(Series), query=Paging)
 def list_series(query: Json, measure_id: int) -> Json:
     """List a measure's series."""
-    wanted = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
+    statement = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
     with reading() as read:
         measure_of(read.session, caller(), measure_id)
-        return by_id(read.session, wanted, models.Series.id, query)
+        return by_id(read.session, statement, models.Series.id, query)
 
 
 @operation("GET /measures/<id:measure_id>/values", page_of(Value), query=_Values)
@@ -107,7 +107,7 @@ def list_values(query: Json, measure_id: int) -> Json:
     series = select(models.Series.id).filter_by(measure_id=measure_id)
     if "series_id" in query:
         series = series.filter_by(id=query["series_id"])
-    wanted = (
+    statement = (
         select(models.Value, models.Batch.source, models.Batch.file_name)
         .join(models.Batch, models.Batch.id == models.Value.batch_id)
         .where(models.Value.series_id.in_(series), models.is_current())
@@ -115,5 +115,5 @@ def list_values(query: Json, measure_id: int) -> Json:
     )
     with reading() as read:
         measure_of(read.session, caller(), measure_id)
-        rows = read.session.execute(wanted.offset(offset(query)).limit(query["limit"] + 1))
+        rows = read.session.execute(statement.offset(offset(query)).limit(query["limit"] + 1))
         return by_position([Extended(value, source=source or file) for value, source, file in rows], query)

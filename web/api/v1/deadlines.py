@@ -50,9 +50,11 @@ class _Filter(Paging):
 @operation("GET /deadlines", page_of(Deadline), query=_Filter)
 def list_deadlines(query: Json) -> Json:
     """List the deadlines of open tasks, earliest first."""
-    wish = Wish(lateness=Lateness.LATE if query.get("late") else None)
+    criteria = Wish(lateness=Lateness.LATE if query.get("late") else None)
     with reading() as read:
         extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
         days_off, size = days_off_of(read.session), query["limit"] + 1
-        found = worklist(read.session, extent, wish, now=read.now, days_off_of=days_off, size=size, skip=offset(query))
-    return by_position([masked_deadline(caller(), one) for one in found.items], query)
+        page = worklist(
+            read.session, extent, criteria, now=read.now, days_off_of=days_off, size=size, skip=offset(query)
+        )
+    return by_position([masked_deadline(caller(), deadline) for deadline in page.items], query)

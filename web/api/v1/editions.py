@@ -160,8 +160,8 @@ class _Filter(Paging):
 @operation("GET /plans/<id:plan_id>/editions", page_of(Edition), query=Paging)
 def list_editions(query: Json, plan_id: int) -> Json:
     """List the sealed editions that the account may read."""
-    found = [Extended(one, has_content=file is not None) for one, file in _editions(plan_id).values()]
-    return by_position(found[offset(query) :], query)
+    editions = [Extended(edition, has_content=file is not None) for edition, file in _editions(plan_id).values()]
+    return by_position(editions[offset(query) :], query)
 
 
 @operation(_EDITION, Edition)
@@ -178,26 +178,26 @@ def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     content, unread = from_file(sealed), unread_in_file(sealed)
     page = by_position(content.every(kinds.Project)[offset(query) :], query)
     items = []
-    for one in page["items"]:
-        activities = [_with_money(content, part) for part in content.parts(one.uid, kinds.Activity)]
-        items.append(Extended(_with_money(content, one), activities=activities, unread_amounts=unread[one.uid]))
+    for project in page["items"]:
+        activities = [_with_money(content, activity) for activity in content.parts(project.uid, kinds.Activity)]
+        items.append(Extended(_with_money(content, project), activities=activities, unread_amounts=unread[project.uid]))
     return page | {"items": items}
 
 
 @operation(f"{_EDITION}/indicators", page_of(Indicator), query=Paging)
 def list_edition_indicators(query: Json, plan_id: int, number: int) -> Json:
     """List an edition's indicators. The plan's read log records the request."""
-    found = [
+    indicators = [
         Extended(
-            one.body,
-            uid=one.uid,
-            measure_id=one.body.measure.id if one.body.measure else None,
-            baseline=_in_both_eras(one.body.baseline) if one.body.baseline else None,
-            years=[_in_both_eras(value) for value in one.body.values],
+            indicator.body,
+            uid=indicator.uid,
+            measure_id=indicator.body.measure.id if indicator.body.measure else None,
+            baseline=_in_both_eras(indicator.body.baseline) if indicator.body.baseline else None,
+            years=[_in_both_eras(value) for value in indicator.body.values],
         )
-        for one in from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[offset(query) :]
+        for indicator in from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[offset(query) :]
     ]
-    return by_position(found, query)
+    return by_position(indicators, query)
 
 
 @operation("GET /projects", page_of(FoundProject), query=_Filter)
@@ -205,11 +205,11 @@ def search_projects(query: Json) -> Json:
     """Search the newest readable edition of each unit. The largest request comes first."""
     with reading() as read:
         sources = searchable(read.session, caller(), query.get("cycle", ""))
-        sources = {key: one for key, one in sources.items() if query.get("unit") in {None, one.document.unit}}
+        sources = {key: source for key, source in sources.items() if query.get("unit") in {None, source.document.unit}}
         search = Search(read.session, sources, Wish(text=query.get("q", ""), area=query.get("area", "")))
         rows = search.page(skip=offset(query), limit=query["limit"] + 1)
-        found = [Extended(one, source=sources[one.sha256], unread_amounts=search.unread(one)) for one in rows]
-    return by_position(found, query)
+        projects = [Extended(row, source=sources[row.sha256], unread_amounts=search.unread(row)) for row in rows]
+    return by_position(projects, query)
 
 
 def _editions(plan_id: int) -> dict[int, tuple[models.Edition, models.PlanFile | None]]:
@@ -218,12 +218,13 @@ def _editions(plan_id: int) -> dict[int, tuple[models.Edition, models.PlanFile |
 
 
 def _edition(plan_id: int, number: int) -> tuple[models.Edition, models.PlanFile | None]:
-    if (found := _editions(plan_id).get(number)) is None:
+    if (edition_and_file := _editions(plan_id).get(number)) is None:
         raise PlanNotFound(f"This account can read no edition {number} of this plan.")
-    return found
+    return edition_and_file
 
 
 def _read_content(plan_id: int, number: int, query: Json) -> bytes:
+    """Return an edition's sealed content, and record the access in the plan's read log."""
     if (file := _edition(plan_id, number)[1]) is None:
         raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
     try:
@@ -238,10 +239,10 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
     return sealed
 
 
-def _with_money(content: Content, item: Item[kinds.Body]) -> Extended:
-    money = content.money(item.uid)
+def _with_money(content: Content, content_object: Item[kinds.Body]) -> Extended:
+    money = content.money(content_object.uid)
     years = [{"year": year, "year_be": to_buddhist_year(year), "satang": money[year]} for year in sorted(money)]
-    return Extended(item.body, uid=item.uid, requested_satang=sum(money.values()), years=years)
+    return Extended(content_object.body, uid=content_object.uid, requested_satang=sum(money.values()), years=years)
 
 
 def _in_both_eras(value: StoredBaseline | YearValue) -> Extended:

@@ -23,11 +23,11 @@ class Schema(marshmallow.Schema):
 
     @override
     def on_bind_field(self, field_name: str, field_obj: fields.Field[Any]) -> None:
-        field_obj.data_key = re.sub(r"_(.)", lambda found: found[1].upper(), field_name)
+        field_obj.data_key = re.sub(r"_(.)", lambda match: match[1].upper(), field_name)
 
 
 class _Patterned(fields.Field[Any]):
-    """A value that travels as a string of a fixed form."""
+    """A value that is sent as a string that must match a pattern."""
 
     pattern: str
     example: str
@@ -100,7 +100,7 @@ def optional_text(about: str, longest: int = 200, **options: Any) -> Any:
 
 
 def choice(codes: Iterable[str], about: str = "", **options: Any) -> Any:
-    """Declare one of some codes."""
+    """Declare a string that must be one of the given codes."""
     return text(about, validate=validate.OneOf([str(code) for code in codes]), **options)
 
 
@@ -120,9 +120,9 @@ def page_of(item: type[Schema]) -> type[marshmallow.Schema]:
 def by_id(session: Any, rows: Any, column: Any, query: Json) -> Json:
     """Return a page of a query's rows in the order of their ids."""
     limit = query["limit"]
-    found = session.scalars(rows.where(column > query.get("after", 0)).order_by(column).limit(limit + 1)).all()
-    items, following = cursor_page("after", found, limit, lambda row: row.id)
-    return {"items": items, "next": following.next}
+    records = session.scalars(rows.where(column > query.get("after", 0)).order_by(column).limit(limit + 1)).all()
+    items, pagination = cursor_page("after", records, limit, lambda row: row.id)
+    return {"items": items, "next": pagination.next}
 
 
 def offset(query: Json) -> int:

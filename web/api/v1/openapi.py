@@ -77,9 +77,9 @@ def register(app: Flask) -> Json:
     @public
     def docs() -> Response:
         operations = [
-            {**one, "route": f"{method.upper()} {path}"}
+            {**operation, "route": f"{method.upper()} {path}"}
             for path, methods in spec["paths"].items()
-            for method, one in methods.items()
+            for method, operation in methods.items()
             if method != "parameters"
         ]
         page = render_template("api/reference.html", spec=spec, operations=operations, styles=manifest()["app.css"])

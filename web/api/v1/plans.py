@@ -81,9 +81,9 @@ class _Filter(Paging):
 def list_plans(query: Json) -> Json:
     """List development plans and annual action plans, oldest first."""
     columns = {"unit": Document.unit, "cycle": Cycle.code, "state": Document.state}
-    wanted = plans_of(caller()).where(*(column == query[name] for name, column in columns.items() if name in query))
+    statement = plans_of(caller()).where(*(column == query[name] for name, column in columns.items() if name in query))
     with reading() as read:
-        page = by_id(read.session, wanted, Document.id, query)
+        page = by_id(read.session, statement, Document.id, query)
         return page | {"items": _described(read.session, page["items"])}
 
 
@@ -104,8 +104,10 @@ def get_plan_progress(_query: Json, plan_id: int) -> object:
 
 def _described(session: Session, documents: Sequence[Document]) -> list[Extended]:
     states = standings_of(session, documents)
-    cycles = [session.get_one(Cycle, one.cycle_id) for one in documents]
+    cycles = [session.get_one(Cycle, document.cycle_id) for document in documents]
     return [
-        Extended(one, cycle=cycle, fiscal_year=to_common_year(cycle.fiscal_year), detailed_state=states[one.id])
-        for one, cycle in zip(documents, cycles, strict=True)
+        Extended(
+            document, cycle=cycle, fiscal_year=to_common_year(cycle.fiscal_year), detailed_state=states[document.id]
+        )
+        for document, cycle in zip(documents, cycles, strict=True)
     ]

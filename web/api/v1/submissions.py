@@ -125,14 +125,14 @@ class _Filter(Paging):
 @operation("POST /submissions/values", Submission, body=NewValues, scope="submit", status=202, parameters=[_KEY])
 def submit_values(_query: Json, body: Json) -> object:
     """Submit values for existing measures. Nothing changes until a planner confirms them."""
-    draft = SubmitValues(_key(), body["source"], tuple(ValueEntry(**one) for one in body["entries"]))
+    draft = SubmitValues(_key(), body["source"], tuple(ValueEntry(**entry) for entry in body["entries"]))
     return command(lambda uow: submit(uow, draft))
 
 
 @operation("POST /submissions/progress", Submission, body=NewProgress, scope="submit", status=202, parameters=[_KEY])
 def submit_progress(_query: Json, body: Json) -> object:
     """Submit progress reports. Nothing changes until a planner confirms them."""
-    entries = tuple(ProgressEntry(**one) for one in body["entries"])
+    entries = tuple(ProgressEntry(**entry) for entry in body["entries"])
     draft = SubmitProgress(_key(), body["year_id"], body["as_of"], entries)
     return command(lambda uow: submit(uow, draft))
 
@@ -140,11 +140,11 @@ def submit_progress(_query: Json, body: Json) -> object:
 @operation("GET /submissions", page_of(Submission), query=_Filter, scope="submit")
 def list_submissions(query: Json) -> Json:
     """List the account's own submissions, oldest first."""
-    wanted = select(ApprovalRequest).filter_by(asked_by=caller().actor.id)
+    statement = select(ApprovalRequest).filter_by(asked_by=caller().actor.id)
     if "state" in query:
-        wanted = wanted.filter_by(state=query["state"])
+        statement = statement.filter_by(state=query["state"])
     with reading() as read:
-        return by_id(read.session, wanted, ApprovalRequest.id, query)
+        return by_id(read.session, statement, ApprovalRequest.id, query)
 
 
 @operation("GET /submissions/<id:submission_id>", Submission, scope="submit")

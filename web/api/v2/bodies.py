@@ -18,7 +18,7 @@ _BYTES_PER_CHARACTER: Final = 3  # as in Thai; PostgreSQL limits the size of an 
 
 
 def invalid(detail: str) -> InvalidArgument:
-    """Return the error that answers with status 400."""
+    """Return an error that results in status 400."""
     return InvalidArgument(detail)
 
 

@@ -20,12 +20,14 @@ from web.core.composition import reading
 def evaluate_decision() -> Response:
     """Evaluate a decision. A decision that fails answers with status 200 and a `failureMessage`."""
     body = read_body("decisionDefinitionId", "decisionDefinitionKey", "variables", "tenantId")
-    by = body.one_of("decisionDefinitionId", "decisionDefinitionKey")
-    is_key = by == "decisionDefinitionKey"
-    wanted = id_of(Kind.DECISION, body.fields[by]) if is_key else original_of(body.required_text(by, None))
+    id_field = body.one_of("decisionDefinitionId", "decisionDefinitionKey")
+    is_key = id_field == "decisionDefinitionKey"
+    id_or_key = (
+        id_of(Kind.DECISION, body.fields[id_field]) if is_key else original_of(body.required_text(id_field, None))
+    )
     with reading() as read:
         tenant = checked_tenant(read, body.text("tenantId"))
-        result = read.decisions.evaluate(wanted, body.variables())
+        result = read.decisions.evaluate(id_or_key, body.variables())
     key, decision, failures = random_key(Kind.EVALUATION), result.definition, result.outcome.failures
     tables = [
         {
@@ -68,14 +70,15 @@ def _identity(decision: DecisionDefinition, tenant: str) -> dict[str, object]:
 
 
 def _trace(table: TableRecord) -> dict[str, object]:
+    """Describe the inputs, matched rules and output of one evaluated decision table."""
     rules = []
     for rule in table.matched:
-        place = {"ruleId": rule.id or str(rule.rule), "ruleIndex": rule.rule}
+        rule_fields = {"ruleId": rule.id or str(rule.rule), "ruleIndex": rule.rule}
         outputs = [
-            {"outputId": name, "outputName": name, "outputValue": json_text(value), **place}
+            {"outputId": name, "outputName": name, "outputValue": json_text(value), **rule_fields}
             for name, value in rule.outputs.items()
         ]
-        rules.append({**place, "evaluatedOutputs": outputs})
+        rules.append({**rule_fields, "evaluatedOutputs": outputs})
     return {
         "decisionDefinitionType": "DECISION_TABLE",
         "output": json_text(table.result),

@@ -32,7 +32,7 @@ def deploy() -> Response:
     if all(name.endswith(".form") for name in files):
         raise invalid(_UNUSED.format(", ".join(files)))
 
-    def run(uow: UnitOfWork) -> dict[str, object]:
+    def deploy_files(uow: UnitOfWork) -> dict[str, object]:
         tenant = checked_tenant(uow, options.text("tenantId"))
         deployment = uow.deployments.deploy(files)
         entries = [*_processes(uow, deployment), *_decisions(deployment)]
@@ -48,7 +48,7 @@ def deploy() -> Response:
             "warnings": list(_warnings(deployment)),
         }
 
-    return json_response(command(run))
+    return json_response(command(deploy_files))
 
 
 def _files() -> dict[str, bytes]:
@@ -75,11 +75,16 @@ def _processes(uow: UnitOfWork, deployment: Deployment) -> Iterator[tuple[str, d
 
 def _decisions(deployment: Deployment) -> Iterator[tuple[str, dict[str, object]]]:
     files: dict[str, dict[str, object]] = {}
-    for one in deployment.decisions:
-        shared = {**requirements_fields(one), "version": one.version}
-        identity = {"decisionDefinitionId": alias_of(one.key), "decisionDefinitionKey": key_of(Kind.DECISION, one.id)}
-        yield "decisionDefinition", {**shared, **identity, "name": one.name}
-        files.setdefault(one.file, {**shared, "decisionRequirementsName": one.file, "resourceName": one.file})
+    for decision in deployment.decisions:
+        shared = {**requirements_fields(decision), "version": decision.version}
+        identity = {
+            "decisionDefinitionId": alias_of(decision.key),
+            "decisionDefinitionKey": key_of(Kind.DECISION, decision.id),
+        }
+        yield "decisionDefinition", {**shared, **identity, "name": decision.name}
+        files.setdefault(
+            decision.file, {**shared, "decisionRequirementsName": decision.file, "resourceName": decision.file}
+        )
     for fields in files.values():
         yield "decisionRequirements", fields
 
@@ -89,7 +94,9 @@ def _warnings(deployment: Deployment) -> Iterator[dict[str, object]]:
         detail = f"{problem.message} {problem.remedy}"
         yield {"code": problem.rule, "resourceName": problem.file, "elementId": problem.element_id, "detail": detail}
     deployed: list[ProcessDefinition | DecisionDefinition] = [*deployment.definitions, *deployment.decisions]
-    for one in deployed:
-        if (alias := alias_of(one.key)) != one.key:
-            detail = f"The SDKs reject the ID {one.key}, so the API calls it {alias}. Use an ASCII ID to avoid this."
-            yield {"code": "id_aliased", "resourceName": one.file, "elementId": one.key, "detail": detail}
+    for definition in deployed:
+        if (alias := alias_of(definition.key)) != definition.key:
+            detail = (
+                f"The SDKs reject the ID {definition.key}, so the API calls it {alias}. Use an ASCII ID to avoid this."
+            )
+            yield {"code": "id_aliased", "resourceName": definition.file, "elementId": definition.key, "detail": detail}

@@ -78,18 +78,21 @@ def key(name: str, kind: Kind) -> Field:
 
 
 def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> Field:
-    """Describe an enumeration. `labels` maps stored values to the clients' words; `unused` words match nothing."""
+    """Describe an enumeration. `labels` maps stored values to API values, and `unused` API values match nothing."""
 
     def stored(value: object) -> list[str]:
         if value not in (*labels.values(), *unused):
             raise ValueError(f"one of {', '.join(dict.fromkeys(labels.values()))}")
-        return [own for own, label in labels.items() if label == value]
+        return [stored_value for stored_value, label in labels.items() if label == value]
 
     return Field(name, stored)
 
 
 def constant(field: Field, matches: Callable[[object], bool]) -> Field:
-    """Describe a field that is the same for all records. `matches` tells whether they have a value, or None."""
+    """Describe a field that has the same value in all records.
+
+    `matches` receives a filter's value, which may be None, and returns whether the records have that value.
+    """
     return replace(field, name="id", matches=matches)
 
 
@@ -105,26 +108,29 @@ PROCESS_FIELDS: Final = {
 
 def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
     """Yield the conditions of a search request."""
-    for name, sent in body.part("filter", *fields).fields.items():
+    for name, criterion in body.part("filter", *fields).fields.items():
         field = fields[name]
-        tests = Body(sent if isinstance(sent, dict) else {"$eq": sent}, field.operators, f"filter.{name}")
-        for operator, operand in tests.fields.items():
+        comparisons = Body(
+            criterion if isinstance(criterion, dict) else {"$eq": criterion}, field.operators, f"filter.{name}"
+        )
+        for operator, operand in comparisons.fields.items():
             if operator == "$exists":
-                yield _condition(field, [None], "not in" if tests.flag(operator) else "in")
+                yield _condition(field, [None], "not in" if comparisons.flag(operator) else "in")
                 continue
-            values = tests.array(operator, _MAX_VALUES) if operator in ("$in", "$notIn") else [operand]
+            values = comparisons.array(operator, _MAX_VALUES) if operator in ("$in", "$notIn") else [operand]
             try:
-                stored = [one for value in values for one in field.stored(value)]
+                stored = [stored_value for value in values for stored_value in field.stored(value)]
             except ValueError as error:
                 raise invalid(f"`filter.{name}` must be {error}.") from error
-            test = _OPERATORS[operator]
+            engine_operator = _OPERATORS[operator]
             if field.labelled and "UNKNOWN" in values:
-                stored = [one for one in field.labelled if one not in stored]
-                test = "not in" if test == "in" else "in"
-            yield _condition(field, stored, test)
+                stored = [stored_value for stored_value in field.labelled if stored_value not in stored]
+                engine_operator = "not in" if engine_operator == "in" else "in"
+            yield _condition(field, stored, engine_operator)
 
 
 def _condition(field: Field, values: Sequence[object], operator: str) -> Condition:
+    """Build a condition. For a constant field, it selects either all records or none."""
     if field.matches is None:
         return Condition(field.name, values, operator)
     selects_all = any(map(field.matches, values)) != (operator == "not in")

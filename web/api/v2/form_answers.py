@@ -30,8 +30,8 @@ def complete_with_form(uow: UnitOfWork, task: Task, sent: Mapping[str, object], 
     except FormSchemaError as error:
         raise StateConflict(f"The task's form cannot be checked. Deploy a corrected form. {error}") from error
     form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=days_of_task(uow, task))
-    known = form.without_decision(task.variables)
-    tree = Tree(form.schema, evaluate=evaluate, variables=known, typed=None)
+    task_variables = form.without_decision(task.variables)
+    tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)
     inputs, undeclared = tree.known(), dict(sent)
     for node in tree.walk():
         field = node.field
@@ -40,9 +40,9 @@ def complete_with_form(uow: UnitOfWork, task: Task, sent: Mapping[str, object], 
             if field.has_value:
                 value = sent[field.key]
                 inputs |= _rows(node, value) if field.type is FieldType.LIST else _inputs(field, value)
-    bound = form.submit(known, inputs)
+    bound = form.submit(task_variables, inputs)
     if bound.to_confirm:  # a program cannot answer "Are you sure?", so only refusals count
-        bound = form.submit(known, {**inputs, SURE: [bound.to_confirm]})
+        bound = form.submit(task_variables, {**inputs, SURE: [bound.to_confirm]})
     if bound.errors:
         errors = [f"`{control.field.key}`: {message}" for control, message in bound.said()]
         raise _refused(" ".join(errors[:_MAX_ERRORS]))
@@ -58,8 +58,8 @@ def _inputs(field: Field, value: object) -> Inputs:
     if isinstance(value, Decimal) and abs(value.adjusted()) > MAX_DIGITS:
         raise _refused(f"`{field.key}` has more than {MAX_DIGITS} digits.")
     with suppress(TypeError, OverflowError):
-        if shown := show_value(field, value):
-            return cleared | shown
+        if filled := show_value(field, value):
+            return cleared | filled
     raise _refused(f"`{field.key}` is not a valid value for a {field.type} field.")
 
 

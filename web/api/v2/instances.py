@@ -129,13 +129,13 @@ def _start(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> Inst
 
 
 def _run_to_end(body: Body, timeout: int) -> Instance:
-    with result_place() as place:
+    with result_place() as waiter:
         instance = command(partial(_start, body, body.prepared_variables()))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):
             instance, deadline = _read_again(instance), deadline_after(timeout)
             if instance.ended_at is None:
-                place.wait(instance.id, deadline)
+                waiter.wait(instance.id, deadline)
                 instance = _read_again(instance)
     key = key_of(Kind.INSTANCE, instance.id)
     if instance.ended_at is None:

@@ -45,9 +45,16 @@ _TOKEN: Final = "jobLeaseToken"  # noqa: S105 - the name of a field
 def activate_jobs() -> Response:
     """Lease jobs of one type, and wait for some if there are none."""
     body = read_body(
-        "type", "worker", "timeout", "maxJobsToActivate", "fetchVariable", "requestTimeout",
-        "tenantIds", "tenantFilter", "withLease",
-    )  # fmt: skip
+        "type",
+        "worker",
+        "timeout",
+        "maxJobsToActivate",
+        "fetchVariable",
+        "requestTimeout",
+        "tenantIds",
+        "tenantFilter",
+        "withLease",
+    )
     wait = body.integer("requestTimeout", 0, -MAX_MILLISECONDS, MAX_MILLISECONDS)
     activation, deadline = _Activation(body), deadline_after(wait)
     jobs = activation.attempt()
@@ -126,9 +133,11 @@ class _Activation:
 
     def attempt(self) -> list[dict[str, object]]:
         """Lease what is available. An idle worker only reads."""
-        wanted = self.wanted
+        criteria = self.wanted
         with composition().engine.reading(caller().actor) as read:
-            available = read.jobs.is_available(wanted.type, tenants=wanted.tenants, process_ids=wanted.process_ids)
+            available = read.jobs.is_available(
+                criteria.type, tenants=criteria.tenants, process_ids=criteria.process_ids
+            )
         if not available or self._is_abandoned():
             return []
         job_ids, deadline = command(self._take)
@@ -140,14 +149,14 @@ class _Activation:
         return self._read(job_ids, deadline)
 
     def _take(self, uow: UnitOfWork) -> tuple[list[int], dt.datetime]:
-        wanted = self.wanted
+        criteria = self.wanted
         job_ids = uow.jobs.lease(
-            wanted.type,
+            criteria.type,
             worker=_owner(self._token),
-            limit=wanted.limit,
+            limit=criteria.limit,
             lock=self._lease,
-            tenants=wanted.tenants,
-            process_ids=wanted.process_ids,
+            tenants=criteria.tenants,
+            process_ids=criteria.process_ids,
         )
         return job_ids, uow.now + self._lease
 
@@ -196,14 +205,14 @@ class _Activation:
 
 def _tenants(body: Body) -> Collection[str] | None:
     """Return the named units, or else all units that the account sees."""
-    named, choice = set(body.texts("tenantIds")), body.text("tenantFilter")
-    if choice not in (None, "PROVIDED", "ASSIGNED"):
+    requested, tenant_filter = set(body.texts("tenantIds")), body.text("tenantFilter")
+    if tenant_filter not in (None, "PROVIDED", "ASSIGNED"):
         raise invalid("`tenantFilter` must be PROVIDED or ASSIGNED.")
     with reading() as read:
         visible = units_of(read.session, caller())
-    if visible is not None and not named - {DEFAULT_TENANT} <= visible:
+    if visible is not None and not requested - {DEFAULT_TENANT} <= visible:
         raise NotAuthorized("`tenantIds` may name only the account's unit and the units below it.")
-    return visible if choice == "ASSIGNED" or not named or DEFAULT_TENANT in named else named
+    return visible if tenant_filter == "ASSIGNED" or not requested or DEFAULT_TENANT in requested else requested
 
 
 def _owner(lease_token: str | None) -> str:
@@ -216,7 +225,7 @@ def _on_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
     """Change a job in one transaction. A finished job, an internal one and another unit's job are all not found."""
     job_id = id_of(Kind.JOB, key)
 
-    def act(uow: UnitOfWork) -> None:
+    def change_job(uow: UnitOfWork) -> None:
         job = uow.jobs.get(job_id, with_variables=False)
         if job.kind is not JobKind.EXTERNAL or job.instance_id is None:
             raise missing(Kind.JOB)
@@ -225,7 +234,7 @@ def _on_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
         change(uow, job)
 
     try:
-        command(act)
+        command(change_job)
     except (JobNotFound, JobNotLocked) as error:
         if isinstance(error, JobNotFound) or error.facts["state"] in (JobState.DONE, JobState.CANCELLED):
             raise missing(Kind.JOB) from error

@@ -18,7 +18,7 @@ _DIGITS: Final = re.compile(r"-?[0-9]{1,25}")
 
 
 class Kind(IntEnum):
-    """What a key identifies. Clients store keys, so these numbers never change."""
+    """The kind of record that a key identifies. Clients store keys, so these numbers never change."""
 
     INSTANCE = 1
     DEFINITION = 2
@@ -45,8 +45,8 @@ def find_id(kind: Kind, key: object) -> int | None:
     """Return the ID in a key, or None if the key is of another kind. Anything but digits is invalid input."""
     if type(key) not in (str, int) or not _DIGITS.fullmatch(str(key)):
         raise InvalidArgument("A key is a string of digits. Send it exactly as the API returned it.")
-    row_id, found = divmod(int(str(key)), 1 << _KIND_BITS)
-    return row_id if found == kind and 0 < row_id < 1 << _ID_BITS else None
+    row_id, key_kind = divmod(int(str(key)), 1 << _KIND_BITS)
+    return row_id if key_kind == kind and 0 < row_id < 1 << _ID_BITS else None
 
 
 def id_of(kind: Kind, key: object) -> int:

@@ -1,4 +1,4 @@
-"""What all searches share: the request's sorting and paging, and the shape of the response."""
+"""The sorting, paging and response format that all searches share."""
 
 from __future__ import annotations
 
@@ -88,10 +88,10 @@ def instance_fields(hit: Hit[Any], instance_id: str) -> dict[str, object]:
     }
 
 
-def _sort_term(sent: object, fields: Mapping[str, Field]) -> str:
-    term = Body(sent, ("field", "order"), "sort[]")
+def _sort_term(raw_term: object, fields: Mapping[str, Field]) -> str:
+    term = Body(raw_term, ("field", "order"), "sort[]")
     name, direction = term.required_text("field"), (term.text("order") or "ASC").upper()
-    sortable = [known for known, field in fields.items() if field.sortable]
+    sortable = [field_name for field_name, field in fields.items() if field.sortable]
     if name not in sortable or direction not in ("ASC", "DESC"):
         raise invalid(f"`sort` takes the order ASC or DESC, and the fields {', '.join(sortable)}.")
     if fields[name].matches is not None:
@@ -108,7 +108,7 @@ def _position(cursor: str, order: list[str]) -> list[object]:
     problem = invalid("`page.after` must be the `endCursor` of a search with the same `sort`.")
     try:
         sorted_by, values = orjson.loads(base64.b64decode(cursor, validate=True))
-        position = [dt.datetime.fromisoformat(one["time"]) if isinstance(one, dict) else one for one in values]
+        position = [dt.datetime.fromisoformat(value["time"]) if isinstance(value, dict) else value for value in values]
     except (ValueError, TypeError, KeyError) as error:
         raise problem from error
     if sorted_by != order or not position:

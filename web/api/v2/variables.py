@@ -39,24 +39,27 @@ def search_variables() -> Response:
     truncates = request.args.get("truncateValues", "true").lower()
     if truncates not in ("true", "false"):
         raise invalid("`truncateValues` must be true or false.")
-    tests = [test for test in query.conditions if test.field not in _OF_INSTANCE]
-    items = [
-        item
-        for item in _variables([test for test in query.conditions if test.field in _OF_INSTANCE])
-        if all((item[test.field] in test.values) == (test.operator == "in") for test in tests)
+    variable_conditions = [condition for condition in query.conditions if condition.field not in _OF_INSTANCE]
+    variables = [
+        variable
+        for variable in _variables([condition for condition in query.conditions if condition.field in _OF_INSTANCE])
+        if all(
+            (variable[condition.field] in condition.values) == (condition.operator == "in")
+            for condition in variable_conditions
+        )
     ]
-    total = len(items)
+    total = len(variables)
     order = [term for term in (*query.order, "name") if term.removeprefix("-") not in _OF_INSTANCE]
     rank = cmp_to_key(partial(_compare, order))
-    items.sort(key=lambda item: rank(_position(item, order)))
+    variables.sort(key=lambda variable: rank(_position(variable, order)))
     if query.after:
         last = rank([str(value) for value in query.after])
-        items = [item for item in items if rank(_position(item, order)) > last]
-    items = items[query.offset :][: query.limit]
-    for item in items:
-        if truncates == "true" and len(item["value"]) > _TRUNCATED_LENGTH:
-            item.update(value=item["value"][:_TRUNCATED_LENGTH], isTruncated=True)
-    return page_response(query, [(item, _position(item, order)) for item in items], total)
+        variables = [variable for variable in variables if rank(_position(variable, order)) > last]
+    variables = variables[query.offset :][: query.limit]
+    for variable in variables:
+        if truncates == "true" and len(variable["value"]) > _TRUNCATED_LENGTH:
+            variable.update(value=variable["value"][:_TRUNCATED_LENGTH], isTruncated=True)
+    return page_response(query, [(variable, _position(variable, order)) for variable in variables], total)
 
 
 @blueprint.put("/element-instances/<key>/variables")
@@ -72,7 +75,7 @@ def set_variables(key: str) -> Response:
 
     def update(uow: UnitOfWork) -> None:
         instance = find(uow, uow.queries.instances, Kind.ELEMENT, instance_of_element(key)).record
-        if is_element and all(key != element_key(instance.id, one.id) for one in uow.instances.tokens(instance.id)):
+        if is_element and all(key != element_key(instance.id, token.id) for token in uow.instances.tokens(instance.id)):
             raise missing(Kind.ELEMENT)
         uow.instances.set_variables(instance.id, variables, reason=f"API: {caller().name}")
 
@@ -80,8 +83,9 @@ def set_variables(key: str) -> Response:
     return no_content()
 
 
-def _position(item: dict[str, Any], order: list[str]) -> list[str]:
-    values = {**item, "value": item["value"][:_SORTED_LENGTH], "variableKey": item["variableKey"].zfill(20)}
+def _position(variable: dict[str, Any], order: list[str]) -> list[str]:
+    """Return the values by which a variable is sorted, which also serve as its cursor."""
+    values = {**variable, "value": variable["value"][:_SORTED_LENGTH], "variableKey": variable["variableKey"].zfill(20)}
     return [values[term.removeprefix("-")] for term in order]
 
 
@@ -93,9 +97,12 @@ def _compare(order: list[str], first: list[str], second: list[str]) -> int:
 
 
 def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:
-    if not any(test.field != "tenant" and (test.operator, len(test.values)) == ("in", 1) for test in conditions):
+    if not any(
+        condition.field != "tenant" and (condition.operator, len(condition.values)) == ("in", 1)
+        for condition in conditions
+    ):
         raise invalid("`filter.processInstanceKey` is required and must be one key.")
-    if any(test.field == "id" and 0 in test.values for test in conditions):
+    if any(condition.field == "id" and 0 in condition.values for condition in conditions):
         raise invalid("`filter.scopeKey` must be a process instance key. Local variables cannot be searched.")
     with reading() as read:
         hits = read.queries.instances(Query([*conditions, *visible(read)])).hits

@@ -53,17 +53,17 @@ class WantedJobs:
     process_ids: Collection[str] | None
 
     def take(self, available: dict[tuple[str, str | None, str], int]) -> bool:
-        """Subtract this poll's share from the counts, so that one job wakes one poll. Tell whether it has a share."""
-        left = self.limit
-        for (work, tenant, process_id), count in available.items():
+        """Subtract this poll's share from the counts, so that one job wakes one poll. Return whether it got any."""
+        remaining = self.limit
+        for (job_type, tenant, process_id), count in available.items():
             if (
-                work == self.type
+                job_type == self.type
                 and (self.tenants is None or tenant in self.tenants)
                 and (self.process_ids is None or process_id in self.process_ids)
             ):
-                available[work, tenant, process_id] = max(0, count - left)
-                left = max(0, left - count)
-        return left < self.limit
+                available[job_type, tenant, process_id] = max(0, count - remaining)
+                remaining = max(0, remaining - count)
+        return remaining < self.limit
 
 
 @dataclass(eq=False, slots=True)
@@ -76,12 +76,12 @@ class Waiter:
     wanted: WantedJobs | str | None = None
     woken: threading.Event = field(default_factory=threading.Event)
 
-    def wait(self, wanted: WantedJobs | str, deadline: float) -> bool:
+    def wait(self, target: WantedJobs | str, deadline: float) -> bool:
         """Block until it is worth reading again. Return False after a timeout, a disconnect or a shutdown."""
         if (seconds := deadline - time.monotonic()) <= 0:
             return False
         self.woken.clear()
-        self.wanted = wanted
+        self.wanted = target
         with request.environ.get(WAITING, nullcontext)():
             woken = self.woken.wait(seconds)
         self.wanted = None
@@ -137,19 +137,25 @@ class Watcher:
                 log.warning("api_watcher_failed", error=type(error).__name__)
 
     def _ready(self, waiters: list[Waiter]) -> list[Waiter]:
-        wishes = {one: one.wanted for one in waiters if not one.woken.is_set()}
-        polls = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, WantedJobs)}
-        ends = {one: wanted for one, wanted in wishes.items() if isinstance(wanted, str)}
+        """Return the waiters whose jobs are available or whose instance has ended."""
+        targets = {waiter: waiter.wanted for waiter in waiters if not waiter.woken.is_set()}
+        polls = {waiter: target for waiter, target in targets.items() if isinstance(target, WantedJobs)}
+        awaited_instances = {waiter: target for waiter, target in targets.items() if isinstance(target, str)}
         with self._engine.reading() as read:
-            available = read.jobs.count_available({wanted.type for wanted in polls.values()}) if polls else {}
-            instances = read.instances.get_many(ends.values()) if ends else {}
-        ready = [one for one, wanted in polls.items() if wanted.take(available)]
-        return ready + [one for one, key in ends.items() if instances[key].ended_at is not None]
+            available = read.jobs.count_available({target.type for target in polls.values()}) if polls else {}
+            instances = read.instances.get_many(awaited_instances.values()) if awaited_instances else {}
+        ready = [waiter for waiter, target in polls.items() if target.take(available)]
+        return ready + [
+            waiter for waiter, instance_id in awaited_instances.items() if instances[instance_id].ended_at is not None
+        ]
 
 
 @contextmanager
 def result_place() -> Iterator[Waiter]:
-    """Reserve a place to wait for an instance. Enter this before the start, because clients repeat it after a 503."""
+    """Reserve a slot for waiting until an instance ends.
+
+    Enter this block before starting the instance, because clients repeat the request after a 503.
+    """
     with _place(RESULTS) as waiter:
         if waiter is None:
             raise ApiProblem(
@@ -185,7 +191,7 @@ def _place(quota: Quota) -> AbstractContextManager[Waiter | None]:
 
 
 def abandonment_check() -> Callable[[], bool]:
-    """Return a function that tells whether this request's client has disconnected or the server is stopping."""
+    """Return a function that checks whether this request's client has disconnected or the server is stopping."""
     check: Callable[[], bool] = request.environ.get(ABANDONED, lambda: False)
     return check
 

@@ -1,4 +1,4 @@
-"""Several people at their browsers at once, completing tasks on a server; what it took them and the server."""
+"""Simulates concurrent users who complete tasks, and measures response times and the server's CPU time."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from web.benchmarks.timing import percentile
 
 @dataclass(slots=True)
 class Client:
-    """Somebody with a session, and the tasks that are still to be done in its name."""
+    """A signed-in user and the tasks that they still have to complete."""
 
     browser: Browser
     tasks: list[str]
@@ -26,23 +26,24 @@ class Client:
 class Side:
     """One application under measurement.
 
-    `steps` gives the clients with their tasks, step by step: the tasks of one are there once the step before is done.
+    Each function in `steps` returns the clients with their tasks for one process step. It is called only after the
+    previous step is done, because its tasks do not exist before then.
     """
 
     server: Server
     steps: Sequence[Callable[[], list[Client]]]
     seconds: float = 0
-    answers: list[float] = field(default_factory=list)  # ms
-    cpu: float = 0  # ms, of the server
+    answers: list[float] = field(default_factory=list)  # response times in ms
+    cpu: float = 0  # the server's CPU time in ms
 
     @property
     def rate(self) -> float:
-        """Completions a second."""
+        """The number of completions per second."""
         return len(self.answers) / self.seconds
 
     @property
     def p95(self) -> float:
-        """Milliseconds that 95 of 100 answers stay below."""
+        """The 95th percentile of the response times, in milliseconds."""
         return percentile(self.answers, 0.95)
 
     @property
@@ -52,24 +53,24 @@ class Side:
 
     @property
     def mean(self) -> float:
-        """Milliseconds of an answer."""
+        """The mean response time in milliseconds."""
         return fmean(self.answers)
 
     def work(self, clients: Sequence[Client], count: int, *, counts: bool = True) -> None:
-        """Let all clients complete so many tasks each at once; what does not count warms up."""
-        with ThreadPoolExecutor(len(clients)) as people:
-            began, used = time.perf_counter(), self.server.cpu()
-            work = [people.submit(_complete, client, count) for client in clients]
-            answers = [answer for one in work for answer in one.result()]
-            seconds, cpu = time.perf_counter() - began, self.server.cpu() - used
+        """Have all clients concurrently complete `count` tasks each. If `counts` is false, this is only a warm-up."""
+        with ThreadPoolExecutor(len(clients)) as pool:
+            started, cpu_before = time.perf_counter(), self.server.cpu()
+            futures = [pool.submit(_complete, client, count) for client in clients]
+            durations = [duration for future in futures for duration in future.result()]
+            seconds, cpu = time.perf_counter() - started, self.server.cpu() - cpu_before
         if counts:
             self.seconds += seconds
             self.cpu += cpu / 1e6
-            self.answers += answers
+            self.answers += durations
 
 
 def take_turns(sides: Sequence[Side], *, slice_of: int, warm_up: int) -> None:
-    """Work every step of all sides off, a slice of each in turn."""
+    """Complete all steps of all applications, alternating between them after every `slice_of` tasks per client."""
     for step in range(len(sides[0].steps)):
         working = [(side, side.steps[step]()) for side in sides]
         for side, clients in working:
@@ -80,26 +81,27 @@ def take_turns(sides: Sequence[Side], *, slice_of: int, warm_up: int) -> None:
 
 
 def _complete(client: Client, count: int) -> list[float]:
-    """Complete so many tasks and return how long each answer took."""
-    answers: list[float] = []
+    """Complete up to `count` tasks, and return each response time in milliseconds."""
+    durations: list[float] = []
     for _ in range(min(count, len(client.tasks))):
         task = client.tasks.pop()
-        began = time.perf_counter_ns()
+        started = time.perf_counter_ns()
         complete(client.browser, task)
-        answers.append((time.perf_counter_ns() - began) / 1e6)
-    return answers
+        durations.append((time.perf_counter_ns() - started) / 1e6)
+    return durations
 
 
 def complete(browser: Browser, task: str) -> None:
     """Send a task's form as its page does.
 
-    The session stays as it was: no page is opened that would show the message, so that messages would pile up in it.
+    The cookies are restored afterwards. No page is loaded to show the flash message, so messages would otherwise
+    accumulate in the session.
 
     Raises:
-        NotServed: It was not taken.
+        NotServed: The server did not accept the form.
     """
     cookies = dict(browser.cookies)
-    answer = browser.post(f"/tasks/{task}/complete", {"v:comment": COMMENT, "v:approved": "1", "once": task})
+    response = browser.post(f"/tasks/{task}/complete", {"v:comment": COMMENT, "v:approved": "1", "once": task})
     browser.cookies = cookies
-    if answer.status != HTTPStatus.SEE_OTHER:
-        raise NotServed(f"Expected task {task} to be completed, but the answer was {answer.status}.")
+    if response.status != HTTPStatus.SEE_OTHER:
+        raise NotServed(f"Expected task {task} to be completed, but the answer was {response.status}.")

@@ -1,7 +1,7 @@
-"""The content of a plan: saving, last year's plan, sealing, comparing, similar names, and pages of large plans.
+"""Benchmarks plan content: saving, carrying over, sealing, comparing, finding similar names and opening pages.
 
-What a person waits for is asked over HTTP, of one process as `saanphaen serve` runs it; a row is what 95 of 100 answers
-stay below. `content` is the slower of the two saves. The usual plan has 60 chapters, 150 projects and 450 activities.
+Requests go over HTTP to one process, as `saanphaen serve` runs it. Each row reports the 95th percentile. The row
+`content` is the slower of the two saves. The typical plan has 60 chapters, 150 projects and 450 activities.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.values import Kind
 
 _SHOWN: Final = {"list": Kind.PROJECT, "project": Kind.ACTIVITY, "workspace": Kind.SECTION, "chapter": Kind.SECTION}
-"""The pages that are opened in plans of both sizes, with the kind of rows that their floor reads."""
+"""The pages that are opened in plans of both sizes, each with the kind of rows that its baseline reads."""
 _FEW, _MANY = "100", "1000"
 
 
 class _Watch:
-    """The times of product and floor, by the name of a row."""
+    """The measured times of the product and of its baseline, by the name of the result row."""
 
     def __init__(self, run: Run, clock: Clock) -> None:
         self._run = run
@@ -43,135 +43,159 @@ class _Watch:
         self.floor: defaultdict[str, Times] = defaultdict(Times)
 
     def take(self, name: str, product: Act, floor: Act) -> None:
-        """Do both, one after the other."""
+        """Time the product's action and then the baseline's."""
         with self._run.profiled():
             self.own[name].take(product)
         self.floor[name].take(floor)
 
     def rows(self) -> Iterator[Row]:
-        """Yield each figure; a page of a large plan also against that of a small one, by their medians."""
-        for name, own in self.own.items():
-            floor = self.floor[name]
+        """Yield the result rows. For pages, also yield the ratio of the medians for the large and the small plan."""
+        for name, product in self.own.items():
+            baseline = self.floor[name]
             if not name.endswith(f"/{_FEW}"):
-                yield self._run.row(f"content/{name}", own.p95, floor.p95)
-                yield self._run.row(f"content/{name}/cpu", own.median_cpu, floor.median_cpu)
+                yield self._run.row(f"content/{name}", product.p95, baseline.p95)
+                yield self._run.row(f"content/{name}/cpu", product.median_cpu, baseline.median_cpu)
             if name.endswith(f"/{_MANY}"):
-                small = name.removesuffix(_MANY) + _FEW
-                few, its_floor, grown = self.own[small], self.floor[small], f"content/{name}-to-{_FEW}"
-                yield self._run.row(grown, own.median / few.median, floor.median / its_floor.median, "x")
-                yield self._run.row(f"{grown}/cpu", own.median_cpu / few.median_cpu, None, "x")
+                small_name = name.removesuffix(_MANY) + _FEW
+                small_product, small_baseline, ratio_name = (
+                    self.own[small_name],
+                    self.floor[small_name],
+                    f"content/{name}-to-{_FEW}",
+                )
+                yield self._run.row(
+                    ratio_name, product.median / small_product.median, baseline.median / small_baseline.median, "x"
+                )
+                yield self._run.row(f"{ratio_name}/cpu", product.median_cpu / small_product.median_cpu, None, "x")
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Fill a database, serve it, and do each act in turns with its floor."""
+    """Fill a database, serve it, and time each action alternately with its baseline."""
     usual, few, many, most, nation = run.size((150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20))
     content = partial(plans.objects, chapters=run.size(60, 1))
-    with run.database() as url, ExitStack() as opened:
-        office = Office(engine := opened.enter_context(closing(open_engine(url))))
+    with run.database() as url, ExitStack() as stack:
+        office = Office(engine := stack.enter_context(closing(open_engine(url))))
         office.announce(last_year := office.plan(content(usual)))
         office.nation([code for code in provinces() if code != plans.UNIT][: run.size(None, 2)], nation)
-        sized = {_FEW: office.plan(content(few)), _MANY: office.plan(content(many))}
-        written, largest = sized.values() if run.quick else (office.plan(content(n)) for n in (usual, most))
+        plans_by_size = {_FEW: office.plan(content(few)), _MANY: office.plan(content(many))}
+        edited_plan, largest = (
+            plans_by_size.values() if run.quick else (office.plan(content(size)) for size in (usual, most))
+        )
         settle(url)
-        floor = opened.enter_context(closing(ContentFloor(url)))
+        baseline = stack.enter_context(closing(ContentFloor(url)))
         logins = {role: office.people[ROLES[role]][0] for role in ("planner", "ministry")}
-        browsers, clock = opened.enter_context(signed_in(run, url, logins))
-        watch, planner = _Watch(run, clock), Writer(browsers["planner"])
-        _opening(run, watch, floor, planner, sized)
-        _saving(run, watch, floor, planner, written)
-        _saving_table(run, watch, floor, planner, office.plan(content(usual)))
-        _typing(run, watch, floor, planner, largest)
-        _typing(run, watch, floor, Writer(browsers["ministry"]), None)
-        floor.seal(last_year)
-        watch.own["seal"] = Times()  # in this process
+        browsers, clock = stack.enter_context(signed_in(run, url, logins))
+        timings, planner = _Watch(run, clock), Writer(browsers["planner"])
+        _opening(run, timings, baseline, planner, plans_by_size)
+        _saving(run, timings, baseline, planner, edited_plan)
+        _saving_table(run, timings, baseline, planner, office.plan(content(usual)))
+        _typing(run, timings, baseline, planner, largest)
+        _typing(run, timings, baseline, Writer(browsers["ministry"]), None)
+        baseline.seal(last_year)
+        # Sealing runs in this process, so it does not use the server's CPU clock.
+        timings.own["seal"] = Times()
         for _ in range(run.size(20, 1)):
             unread, plan = office.plan(content(usual)), office.plan(later=5)
-            watch.take("carry-over", partial(planner.begin, plan), partial(floor.copy, last_year, plan))
+            timings.take("carry-over", partial(planner.begin, plan), partial(baseline.copy, last_year, plan))
             office.revise(plan, usual)
-            watch.take("seal", partial(office.seal, plan), partial(floor.seal, plan))
-            office.announce(unread)  # the same again, in a file that the server has not read
-            page, bare = f"/plans/{plan}/files/{office.file_of(plan)}/content", partial(floor.compare, last_year, plan)
-            watch.take("summary", partial(planner.open, f"{page}/summary", REVISED), bare)
+            timings.take("seal", partial(office.seal, plan), partial(baseline.seal, plan))
+            office.announce(unread)  # the same content, in a file that the server has not cached
+            page, baseline_action = (
+                f"/plans/{plan}/files/{office.file_of(plan)}/content",
+                partial(baseline.compare, last_year, plan),
+            )
+            timings.take("summary", partial(planner.open, f"{page}/summary", REVISED), baseline_action)
             office.revise(plan, usual, first=1)
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
-            watch.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), bare)
+            timings.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), baseline_action)
             office.rewrite(plan, chapter := plans.uid(Kind.SECTION, 0))
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
-            watch.take("section-redline", partial(planner.open, page, "<ins>", since="2", about=chapter), bare)
-        _fixing(run, watch, floor, planner, office)
-        sought = list(duplicates(run, engine, largest))
-    rows = [*watch.rows(), *sought]
-    slower = max((row for row in rows if row.name in {"content/save", "content/save-project"}), key=lambda r: r.value)
+            timings.take(
+                "section-redline", partial(planner.open, page, "<ins>", since="2", about=chapter), baseline_action
+            )
+        _fixing(run, timings, baseline, planner, office)
+        duplicate_rows = list(duplicates(run, engine, largest))
+    rows = [*timings.rows(), *duplicate_rows]
+    slower = max(
+        (row for row in rows if row.name in {"content/save", "content/save-project"}), key=lambda row: row.value
+    )
     yield run.row("content", slower.value, slower.floor)
     yield from rows
-    if run.store.name == "sqlite":  # no store is asked, so that one of them tells it
+    if run.store.name == "sqlite":  # These jobs use no database, so they are measured for only one kind.
         yield from jobs(run)
 
 
-def _opening(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, sized: dict[str, str]) -> None:
+def _opening(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer, plans_by_size: dict[str, str]) -> None:
     """Open each page directly after a project was changed, and once more."""
-    for turn in range(run.size(16, 1)):
+    for iteration in range(run.size(16, 1)):
         for name, kind in _SHOWN.items():
-            for size, plan in sized.items():
-                page, bare = partial(planner.open, _address(plan, name), "</html>"), partial(floor.page, plan, kind)
-                if not turn and not run.quick:  # the first time, templates are made and all of the plan is read
-                    page()
+            for size, plan in plans_by_size.items():
+                open_page, baseline_action = (
+                    partial(planner.open, _address(plan, name), "</html>"),
+                    partial(baseline.page, plan, kind),
+                )
+                if not iteration and not run.quick:  # Warm up: compile the templates and load the whole plan.
+                    open_page()
                     continue
                 if name == "list" or not run.quick:
                     planner.rename(_address(plan, "project"))()
-                watch.take(f"{name}-changed/{size}", page, bare)
-                watch.take(f"{name}/{size}", page, bare)
+                timings.take(f"{name}-changed/{size}", open_page, baseline_action)
+                timings.take(f"{name}/{size}", open_page, baseline_action)
 
 
-def _saving(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, plan: str) -> None:
+def _saving(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer, plan: str) -> None:
     chapter, project = _address(plan, "chapter"), _address(plan, "project")
-    of_chapter, of_project = (partial(floor.save, plan, path.rpartition("/")[2]) for path in (chapter, project))
+    chapter_baseline, project_baseline = (
+        partial(baseline.save, plan, path.rpartition("/")[2]) for path in (chapter, project)
+    )
     if not run.quick:
-        planner.write_late(chapter, 1)()  # the first time, the list of words is read
+        planner.write_late(chapter, 1)()  # Warm up: the first comparison loads the word list.
     for _ in range(run.size(40, 1)):
-        watch.take("save", planner.write(chapter), of_chapter)
-        watch.take("save-project", planner.rename(project), of_project)
-        watch.take("redline", planner.write_late(chapter, 5), of_chapter)
+        timings.take("save", planner.write(chapter), chapter_baseline)
+        timings.take("save-project", planner.rename(project), project_baseline)
+        timings.take("redline", planner.write_late(chapter, 5), chapter_baseline)
 
 
-def _saving_table(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, plan: str) -> None:
+def _saving_table(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer, plan: str) -> None:
     """Change one cell of a table with 200 rows and 10 columns, alone and after another window has changed one."""
     chapter = _address(plan, "chapter")
-    bare = partial(floor.save, plan, chapter.rpartition("/")[2])
+    baseline_action = partial(baseline.save, plan, chapter.rpartition("/")[2])
     planner.add_table(chapter, run.size(200, 2), 10)
     for _ in range(run.size(40, 1)):
         first, second = planner.write_cells(chapter)
-        watch.take("save-table", first, bare)
-        watch.take("merge-table", second, bare)
+        timings.take("save-table", first, baseline_action)
+        timings.take("merge-table", second, baseline_action)
 
 
-def _fixing(run: Run, watch: _Watch, floor: ContentFloor, planner: Writer, office: Office) -> None:
+def _fixing(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer, office: Office) -> None:
     """Give a location to every project of a plan in which none has one."""
-    items = [
-        replace(one, body=replace(one.body, places=())) if isinstance(one.body, Project) else one
-        for one in plans.objects(*run.size((150, 60), (3, 1)))
+    content_objects = [
+        replace(node, body=replace(node.body, places=())) if isinstance(node.body, Project) else node
+        for node in plans.objects(*run.size((150, 60), (3, 1)))
     ]
     for _ in range(run.size(20, 1)):
-        plan = office.plan(items)
-        watch.take("bulk-fix", planner.fix_all(plan, "no_place", "place", "5206"), partial(floor.fix, plan))
+        plan = office.plan(content_objects)
+        timings.take("bulk-fix", planner.fix_all(plan, "no_place", "place", "5206"), partial(baseline.fix, plan))
 
 
-def _typing(run: Run, watch: _Watch, floor: ContentFloor, person: Writer, plan: str | None) -> None:
-    """Type names, whole and half, into a plan that is saved now and then; without a plan, among the nation's."""
+def _typing(run: Run, timings: _Watch, baseline: ContentFloor, person: Writer, plan: str | None) -> None:
+    """Search for similar projects by full and partial names, in a plan that is saved occasionally.
+
+    Without a plan, search the projects of the whole country.
+    """
     name, path = (
         ("similar-unit", f"/plans/{plan}/similar-projects") if plan else ("similar-nation", "/projects/similar")
     )
-    for turn in range(run.size(61, 2)):
-        typed = plans.name(person.dice)[: None if turn % 2 else 30]
-        if plan and turn % 10 == 9:  # noqa: PLR2004
+    for iteration in range(run.size(61, 2)):
+        project_name = plans.name(person.dice)[: None if iteration % 2 else 30]
+        if plan and iteration % 10 == 9:  # noqa: PLR2004
             person.rename(_address(plan, "project"))()
-        ask = partial(person.open, path, run.size("data-similar", ""), name=typed)
-        watch.take(name if turn else f"{name}/first", ask, partial(floor.like, plan, typed))
+        search = partial(person.open, path, run.size("data-similar", ""), name=project_name)
+        timings.take(name if iteration else f"{name}/first", search, partial(baseline.like, plan, project_name))
 
 
 def _address(plan: str, page: str) -> str:
     project, chapter = plans.uid(Kind.PROJECT, 0), plans.uid(Kind.SECTION, 0)
-    ends = {"list": "projects", "project": f"projects/{project}", "workspace": "content"}
-    return f"/plans/{plan}/{ends.get(page, f'content/{chapter}')}"
+    suffixes = {"list": "projects", "project": f"projects/{project}", "workspace": "content"}
+    return f"/plans/{plan}/{suffixes.get(page, f'content/{chapter}')}"

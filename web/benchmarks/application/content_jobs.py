@@ -1,4 +1,4 @@
-"""What is reckoned of content, each from nothing: findings, alike projects, likely duplicates, forms and book."""
+"""Benchmarks uncached computations on plan content: findings, similar projects, duplicates, forms and the book."""
 
 from __future__ import annotations
 
@@ -34,9 +34,13 @@ from workflows.plans.documents.rendering.style import Style
 from workflows.plans.editions.lifecycle import get_document
 
 _IMPRINT: Final = Imprint(
-    title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=1, day=dt.date(2026, 12, 1), code="ab12",
+    title="แผนพัฒนาจังหวัดลำปาง",
+    unit="จังหวัดลำปาง",
+    edition=1,
+    day=dt.date(2026, 12, 1),
+    code="ab12",
     address="https://plans.example/check/ab12",
-)  # fmt: skip
+)
 _BARE: Final = """#let forms = json(bytes(sys.inputs.forms))
 #set text(font: forms.fonts, size: 8pt, lang: "th")
 #for sheet in forms.sheets { for one in sheet.tables { for row in one.rows { par(row.map(c => c.text).join(" ")) } } }
@@ -53,13 +57,13 @@ _BARE_BOOK: Final = """#let forms = json(bytes(sys.inputs.forms))
 
 
 def jobs(run: Run) -> Iterator[Row]:
-    """Measure them in turns with their floors."""
+    """Measure each computation alternately with its baseline."""
     few, many, printed = run.size((2_000, 10_000, 500), (20, 40, 2))
     items = list(objects(few, chapters=0))
     file = _file(items)
     yield from _rows(run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5)
-    for name, some, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
-        yield from _rows(run, name, partial(_pairs, some), partial(_same_names, some), rounds)
+    for name, sample, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
+        yield from _rows(run, name, partial(_pairs, sample), partial(_same_names, sample), rounds)
     file = _file(list(objects(printed, chapters=0)))
     yield from _rows(run, "pdf", partial(_pdf, file, Style()), partial(_pdf, file, Style(source=_BARE)), 1)
     if not run.quick:
@@ -69,30 +73,30 @@ def jobs(run: Run) -> Iterator[Row]:
 
 
 def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
-    """Measure the job from its order to its stored result; of the projects a quarter are the province's own."""
+    """Measure the duplicate search from request to stored result. A quarter of the projects are the province's."""
     items = list(objects(run.size(2_000, 20), chapters=0))
-    sited = [Sited.of(FRAME.unit, one) for one in summaries(orjson.loads(_file(items))["objects"])]
-    own, turns = len(sited) // 4, count()
+    projects = [Sited.of(FRAME.unit, summary) for summary in summaries(orjson.loads(_file(items))["objects"])]
+    own_count, rotations = len(projects) // 4, count()
 
     def job() -> int:
-        others = deque(sited[own:])
-        others.rotate(next(turns))  # the same question would not be answered again
+        others = deque(projects[own_count:])
+        others.rotate(next(rotations))  # An identical request would reuse the stored result.
         with engine.unit_of_work() as uow:
-            order_search(uow, Question.of(get_document(uow.session, plan_key).id, sited[:own], others))
+            order_search(uow, Question.of(get_document(uow.session, plan_key).id, projects[:own_count], others))
         return Seeker(engine).seek_due()
 
     yield from _rows(run, "duplicates", job, partial(_same_names, items), 3)
 
 
-def _rows(run: Run, name: str, product: Act, floor: Act | None, rounds: int) -> Iterator[Row]:
-    own, bare = Times(clock=_with_children), Times(clock=_with_children)
+def _rows(run: Run, name: str, product: Act, baseline: Act | None, rounds: int) -> Iterator[Row]:
+    product_times, baseline_times = Times(clock=_with_children), Times(clock=_with_children)
     for _ in range(run.size(rounds, 1)):
         with run.profiled():
-            own.take(product)
-        if floor is not None:
-            bare.take(floor)
-    yield run.row(f"content/{name}", own.median, floor and bare.median)
-    yield run.row(f"content/{name}/cpu", own.median_cpu, floor and bare.median_cpu)
+            product_times.take(product)
+        if baseline is not None:
+            baseline_times.take(baseline)
+    yield run.row(f"content/{name}", product_times.median, baseline and baseline_times.median)
+    yield run.row(f"content/{name}/cpu", product_times.median_cpu, baseline and baseline_times.median_cpu)
 
 
 def _with_children() -> int:
@@ -105,7 +109,7 @@ def _pairs(items: Sequence[Item[Body]]) -> int:
 
 
 def _same_names(items: Sequence[Item[Body]]) -> int:
-    return len({(one.body.name, one.body.places) for one in items if isinstance(one.body, Project)})
+    return len({(node.body.name, node.body.places) for node in items if isinstance(node.body, Project)})
 
 
 def _pdf(file: bytes, style: Style, *, briefs: bool = False) -> bytes:

@@ -1,4 +1,4 @@
-"""Somebody at the pages of a plan's content, who sends what their scripts send and looks at each answer."""
+"""Simulates a user who edits plan content. It sends the same requests as the browser and checks each response."""
 
 from __future__ import annotations
 
@@ -19,23 +19,27 @@ from workflows.plans.content.objects.codec import dumps, plain
 
 
 class Writer:
-    """Each verb that returns an act has opened the page and typed; the act is what the person then waits for."""
+    """A simulated user of the content pages.
+
+    A method that returns an `Act` has already opened the page and prepared the input. The returned function sends the
+    request that the user waits for, so that only this request is timed.
+    """
 
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
         self.dice = random.Random(2576)  # noqa: S311 - no secret
 
     def open(self, path: str, shows: str, **query: str) -> None:
-        """Ask for a page that shows some text."""
+        """Request a page, and check that it contains the expected text."""
         _ensure(self._browser.get(f"{path}?{urlencode(query)}"), path, shows)
 
     def begin(self, plan: str) -> None:
-        """Begin a plan with last year's, and go on to the workspace."""
-        answer = self._browser.post(f"/plans/{plan}/content/begin", {"from": "last_year"})
-        self.open(answer.location, "data-unseen")
+        """Start a plan from last year's plan, and open its workspace."""
+        response = self._browser.post(f"/plans/{plan}/content/begin", {"from": "last_year"})
+        self.open(response.location, "data-unseen")
 
     def fix_all(self, plan: str, cause: str, column: str, value: str) -> Act:
-        """Enter one value for all findings of a cause. The act saves it and opens the remaining causes."""
+        """Enter one value for all findings of a cause. The returned action saves it and opens the remaining causes."""
         import lxml.html
 
         path = f"/plans/{plan}/findings/fix?cause={cause}"
@@ -44,7 +48,7 @@ class Writer:
         return lambda: self.open(self._browser.post(path, form).location, "data-cause")
 
     def form(self, path: str) -> dict[str, str]:
-        """Return the texts that the form at an address begins with."""
+        """Return the initial field values of the form at a path."""
         import lxml.html
 
         page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="base"'))
@@ -62,7 +66,7 @@ class Writer:
         return partial(self._save, path, base, self._rewritten(base, 1), '"clashes":""')
 
     def write_late(self, path: str, paragraphs: int) -> Act:
-        """Type into so many paragraphs that another window has changed meanwhile, and into one more."""
+        """Edit `paragraphs` paragraphs that another window has changed in the meantime, and one more."""
         base = self.form(path)
         self._save(path, base, self._rewritten(base, paragraphs), '"clashes":""')
         return partial(self._save, path, base, self._rewritten(base, paragraphs + 1), "<mark>")
@@ -78,7 +82,7 @@ class Writer:
         self._save(path, base, {"blocks": dumps([*orjson.loads(base["blocks"]), table])}, '"clashes":""')
 
     def write_cells(self, path: str) -> list[Act]:
-        """Type into different cells of that table in two windows."""
+        """Edit different cells of the chapter's last table in two windows, and return both saves."""
         base, saves = self.form(path), list[Act]()
         for column in (1, 2):
             blocks = orjson.loads(base["blocks"])
@@ -94,12 +98,14 @@ class Writer:
             block["runs"] = [{"text": f"{plans.text(self.dice, 20)}{old[20:110]}{middle}{old[150:260]}"}]
         return {"blocks": orjson.dumps(blocks).decode()}
 
-    def _save(self, path: str, base: Mapping[str, str], typed: Mapping[str, str], says: str) -> None:
-        fields = {**base, **typed, "base": orjson.dumps(base).decode()}
-        _ensure(self._browser.post_by_script(path, fields), path, says)
+    def _save(self, path: str, base: Mapping[str, str], changes: Mapping[str, str], expected_text: str) -> None:
+        fields = {**base, **changes, "base": orjson.dumps(base).decode()}
+        _ensure(self._browser.post_by_script(path, fields), path, expected_text)
 
 
-def _ensure(answer: Answer, path: str, shows: str) -> str:
-    if answer.status != HTTPStatus.OK or shows not in answer.text:
-        raise NotServed(f"Expected {shows!r} at {path}, but the answer was {answer.status}: {answer.text[:200]}")
-    return answer.text
+def _ensure(response: Answer, path: str, expected_text: str) -> str:
+    if response.status != HTTPStatus.OK or expected_text not in response.text:
+        raise NotServed(
+            f"Expected {expected_text!r} at {path}, but the answer was {response.status}: {response.text[:200]}"
+        )
+    return response.text

@@ -46,7 +46,7 @@ def measure(run: Run) -> Iterator[Row]:
 
             def fields() -> dict[str, str]:
                 version = next(versions)
-                cells = {name: f"{1_000 + at + version:,}" for at, name in enumerate(names)}
+                cells = {name: f"{1_000 + index + version:,}" for index, name in enumerate(names)}
                 return cells | {"v:source": "ทะเบียนของหน่วยงาน", "draft_version": str(version)}
 
             saving, opening, sending = Times(), Times(), Times()
@@ -65,8 +65,8 @@ def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
             people = populate(uow.session.connection(), uow.now)
             last = shifted(containing(day_of(uow.now), PeriodKind.MONTH), PeriodKind.MONTH, -months - 1)
             values = [
-                Observation(period, Decimal(1_000), f"ผลผลิตชนิดที่ {at}", "ตัน", UNIT)
-                for at in range(rows)
+                Observation(period, Decimal(1_000), f"ผลผลิตชนิดที่ {index}", "ตัน", UNIT)
+                for index in range(rows)
                 for period in (shifted(last, PeriodKind.MONTH, -1), last)  # One month alone is not a monthly series.
             ]
             record(uow.session, UNIT, values, Origin(Channel.MANUAL), actor=SYSTEM, now=uow.now)

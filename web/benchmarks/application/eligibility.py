@@ -40,9 +40,9 @@ def measure(run: Run) -> Iterator[Row]:
 
 
 def _projects(count: int) -> Iterator[Item[Body]]:
-    chance = random.Random(0)  # noqa: S311 - repeatable sample data
+    rng = random.Random(0)  # noqa: S311 - repeatable sample data
     for number in range(count):
-        facts = Facts(works=chance.choice(list(Works)), **{name: chance.randrange(6) == 0 for name in FLAGS})
+        facts = Facts(works=rng.choice(list(Works)), **{name: rng.randrange(6) == 0 for name in FLAGS})
         money = Money(year=_YEAR, satang=100_000_00 + number * 10_000_01)
         yield Item(uid=f"p{number}", body=Project(name=f"โครงการ {number}", request=Request(facts=facts)))
         yield Item(uid=f"a{number}", parent=f"p{number}", body=Activity(name="กิจกรรม", money=(money,)))

@@ -1,9 +1,12 @@
-"""Completions a second over HTTP: 2 web processes as `saanphaen serve` runs them, 4 clients on the same machine.
+"""Measures task completions per second over HTTP, with 2 web processes and 4 clients on the same machine.
 
-Each client has the session of a planner, then that of a governor, of a province of its own and sends the task's form
-as the page does, with its token and its key against repetition; the answer leads on to the next task. The floor is
-`bare_app`: a bare Flask application with bare SQL that does the same under the same server; both take turns. A ratio
-of 1 means that the product is as fast. `http/cpu` is the servers' processor time for one completion.
+The web processes run as under `saanphaen serve`. Each client has its own province, and signs in first as its planner
+and then as its governor. It sends the task's form as the page does, with the CSRF token and the idempotency key, and
+the response redirects to the next task.
+
+The baseline is a minimal Flask application with plain SQL that does the same work under the same server. The two are
+measured alternately. A ratio of 1 means that the product is as fast as the baseline. `http/cpu` is the server's CPU
+time for one completion.
 """
 
 from __future__ import annotations
@@ -35,40 +38,40 @@ _PASSWORD: Final = "วัดความเร็ว หนึ่งจัง�
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Let 4 clients work on both applications in turns, then one alone; for a profile, one in this process."""
+    """Measure both applications with 4 clients and then with one. When profiling, use one client in this process."""
     if run.profile is not None:
         yield from _in_this_process(run)
         return
-    own, floor = _measure(run, clients=CLIENTS, runs=run.size(300, 24), slice_of=run.size(15, 3))
-    yield run.row("http", own.rate, floor.rate, "1/s")
-    yield run.row("http/p95", own.p95, floor.p95)
-    yield run.row("http/cpu", own.cpu_each, floor.cpu_each)
-    own, floor = _measure(run, clients=1, runs=run.size(100, 8), slice_of=run.size(20, 4))
-    yield run.row("http/one-client", own.rate, floor.rate, "1/s")
+    application, baseline = _measure(run, clients=CLIENTS, runs=run.size(300, 24), slice_of=run.size(15, 3))
+    yield run.row("http", application.rate, baseline.rate, "1/s")
+    yield run.row("http/p95", application.p95, baseline.p95)
+    yield run.row("http/cpu", application.cpu_each, baseline.cpu_each)
+    application, baseline = _measure(run, clients=1, runs=run.size(100, 8), slice_of=run.size(20, 4))
+    yield run.row("http/one-client", application.rate, baseline.rate, "1/s")
 
 
 def _measure(run: Run, *, clients: int, runs: int, slice_of: int) -> tuple[Side, Side]:
-    places = installation.province_codes()[:clients]
+    provinces = installation.province_codes()[:clients]
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
-        product_side(url, places, runs) as own,
-        bare_side(bare, places, runs) as floor,
+        run.database(empty=True) as baseline_url,
+        product_side(url, provinces, runs) as application,
+        bare_side(baseline_url, provinces, runs) as baseline,
     ):
-        take_turns((own, floor), slice_of=slice_of, warm_up=run.size(5, 1))
-        return own, floor
+        take_turns((application, baseline), slice_of=slice_of, warm_up=run.size(5, 1))
+        return application, baseline
 
 
 def _in_this_process(run: Run) -> Iterator[Row]:
-    """Complete tasks without a server, so that the profile sees the pages."""
-    place = installation.province_codes()[0]
+    """Complete tasks without a server, so that the profiler sees the web application's code."""
+    province = installation.province_codes()[0]
     with (
         run.database() as url,
         installation.installed(url, "bench-approval") as engine,
         in_this_process(url) as client,
     ):
-        prepare(engine, [place], run.size(200, 40))
-        person = installation.planner(place)
+        prepare(engine, [province], run.size(200, 40))
+        person = installation.planner(province)
         browser = InProcess(0, client=client)
         browser.sign_in(person.id.lower(), _PASSWORD)
         times = Times()
@@ -80,16 +83,21 @@ def _in_this_process(run: Run) -> Iterator[Row]:
 
 
 @contextmanager
-def product_side(url: str, places: Sequence[str], runs: int, *, processes: int = PROCESSES) -> Iterator[Side]:
-    """Serve the product with so many waiting runs in these provinces: their drafts, then their signatures."""
+def product_side(
+    url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES
+) -> Iterator[Side]:
+    """Serve the product with waiting instances in these provinces. Their steps are drafting and then signing."""
     with installation.installed(url, "bench-approval") as engine:
-        prepare(engine, places, runs)
-        with product(url, processes=processes, threads=THREADS) as server, ExitStack() as lines:
+        prepare(engine, provinces, instance_count)
+        with product(url, processes=processes, threads=THREADS) as server, ExitStack() as connections:
 
             def clients(role: str, person: Callable[[str], Actor]) -> list[Client]:
                 return [
-                    Client(signed_in(server, lines, person(place).id), _open_tasks(engine, f"{role}@{place}", runs))
-                    for place in places
+                    Client(
+                        signed_in(server, connections, person(province).id),
+                        _open_tasks(engine, f"{role}@{province}", instance_count),
+                    )
+                    for province in provinces
                 ]
 
             steps = [
@@ -100,17 +108,21 @@ def product_side(url: str, places: Sequence[str], runs: int, *, processes: int =
 
 
 @contextmanager
-def bare_side(url: str, places: Sequence[str], runs: int, *, processes: int = PROCESSES) -> Iterator[Side]:
-    """Serve the bare application with the same."""
-    with closing(ApprovalFloor(url)) as rows:
-        rows.floor.script(TABLES)
-        for place in places:
+def bare_side(url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES) -> Iterator[Side]:
+    """Serve the baseline application with the same workload as `product_side`."""
+    with closing(ApprovalFloor(url)) as approvals:
+        approvals.floor.script(TABLES)
+        for province in provinces:
             for role in ("planner", "governor"):
-                rows.floor.execute("INSERT INTO bare_person VALUES (?, ?)", (f"{role}@{place}", f"{role} {place}"))
-                rows.floor.execute("INSERT INTO bare_holding VALUES (?, ?)", (f"{role}@{place}", f"{role}@{place}"))
-        for number in range(runs):
-            place = places[number % len(places)]
-            rows.start(f"planner@{place}", {"unit": place})
+                approvals.floor.execute(
+                    "INSERT INTO bare_person VALUES (?, ?)", (f"{role}@{province}", f"{role} {province}")
+                )
+                approvals.floor.execute(
+                    "INSERT INTO bare_holding VALUES (?, ?)", (f"{role}@{province}", f"{role}@{province}")
+                )
+        for number in range(instance_count):
+            province = provinces[number % len(provinces)]
+            approvals.start(f"planner@{province}", {"unit": province})
         module = (
             "web.benchmarks.baselines.server",
             "--database",
@@ -120,38 +132,41 @@ def bare_side(url: str, places: Sequence[str], runs: int, *, processes: int = PR
             "--threads",
             str(THREADS),
         )
-        with serving(module, {}, "/sign-in", processes=processes) as server, ExitStack() as lines:
+        with serving(module, {}, "/sign-in", processes=processes) as server, ExitStack() as connections:
 
             def clients(role: str) -> list[Client]:
                 return [
-                    Client(signed_in(server, lines, f"{role}@{place}"), rows.open_tasks_of(f"{role}@{place}"))
-                    for place in places
+                    Client(
+                        signed_in(server, connections, f"{role}@{province}"),
+                        approvals.open_tasks_of(f"{role}@{province}"),
+                    )
+                    for province in provinces
                 ]
 
             yield Side(server, [partial(clients, "planner"), partial(clients, "governor")])
 
 
 def prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
-    """Give the people of these provinces accounts, and start so many runs in all."""
-    secret = hash_password(_PASSWORD)
+    """Create accounts for the provinces' planners and governors, and start the instances across the provinces."""
+    password_hash = hash_password(_PASSWORD)
     now = SystemClock().now()
     with engine.unit_of_work() as uow:
-        for place in places:
-            for person in (installation.planner(place).id, installation.governor(place).id):
+        for province in places:
+            for person in (installation.planner(province).id, installation.governor(province).id):
                 service.create_account(
-                    uow.session, person_id=person, login=person.lower(), password_hash=secret, now=now
+                    uow.session, person_id=person, login=person.lower(), password_hash=password_hash, now=now
                 )
     for number in range(runs):
-        place = places[number % len(places)]
-        engine.start("bench-approval", installation.offices(place), f"bench:http:{number}")
+        province = places[number % len(places)]
+        engine.start("bench-approval", installation.offices(province), f"bench:http:{number}")
 
 
 def signed_in(server: Server, lines: ExitStack, login: str) -> Browser:
-    """Sign a browser in that hangs up with the other `lines`: a server that stops waits for open ones."""
+    """Return a signed-in browser that the exit stack closes, because a stopping server waits for open connections."""
     browser = lines.enter_context(closing(Browser(server.port)))
     browser.sign_in(login, _PASSWORD)
     return browser
 
 
-def _open_tasks(engine: ProcessEngine, group: str, most: int) -> list[str]:
-    return [task.id for task in engine.tasks(candidate_groups=[group], limit=most)]
+def _open_tasks(engine: ProcessEngine, group: str, limit: int) -> list[str]:
+    return [task.id for task in engine.tasks(candidate_groups=[group], limit=limit)]

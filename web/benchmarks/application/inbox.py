@@ -1,9 +1,8 @@
-"""The inbox of a country at work: 100,000 open and 400,000 done tasks; every list, filter, search and second page.
+"""Benchmarks every inbox list, filter, search and second page, with 100,000 open and 400,000 completed tasks.
 
-Asked for over HTTP with a signed-in session, from one process as `saanphaen serve` runs it, in the names of a planner,
-a governor, an agency and the ministry's desk. A row is what 95 of 100 answers stay below, over all four of them;
-`inbox` is the slowest row. The floor is a bare SELECT of the 50 rows that such a page shows, without HTTP, without the
-counts beside the lists.
+Requests go over HTTP to one process, as `saanphaen serve` runs it. They come from a signed-in planner, governor, agency
+and ministry. Each row reports the 95th percentile over all four users, and `inbox` is the slowest row. The baseline is
+a plain SELECT of the 50 rows that such a page shows, without HTTP and without the lists' counts.
 """
 
 from __future__ import annotations
@@ -43,63 +42,66 @@ MOST: Final[dict[str, Callable[[Times], float]]] = {
     "/quiet": lambda times: times.quiet,
     "/cpu": lambda times: times.median_cpu,
 }
-"""Of these, too, the largest of all rows is told."""
+"""Further statistics by row suffix. For each, the maximum over all rows is reported."""
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Ask for every page in random order, and beside it for its rows."""
+    """Request every page in random order, each followed by its baseline query."""
     country = filled(run)
     with (
         signed_in(run, country.url, country.logins(run)) as (browsers, clock),
-        closing(InboxFloor(country.url)) as floor,
+        closing(InboxFloor(country.url)) as baseline,
     ):
         times: dict[str, dict[str, Times]] = {}
         pages = list(_pages(browsers))
-        order = pages * run.size(25, 1)  # in four names: a hundred answers a row
+        order = pages * run.size(25, 1)  # Four users give a hundred responses for each row.
         random.Random(2572).shuffle(order)  # noqa: S311 - no secret
-        for one in run.size(pages, pages[:1]):  # the first time a page is asked for, statements and templates are made
-            page(browsers[one.role], one.which, one.query)
-        for one in order:
-            sides = times.setdefault(one.row, {"product": Times(clock=clock), "floor": Times()})
+        # Warm up: the first request compiles statements and templates.
+        for request in run.size(pages, pages[:1]):
+            page(browsers[request.role], request.which, request.query)
+        for request in order:
+            sides = times.setdefault(request.row, {"product": Times(clock=clock), "floor": Times()})
             with run.profiled():
-                sides["product"].take(partial(page, browsers[one.role], one.which, one.query))
-            person = country.person(one.role)
-            sides["floor"].take(partial(floor.page, one.which, person, ROLES[one.role], one.query))
+                sides["product"].take(partial(page, browsers[request.role], request.which, request.query))
+            person = country.person(request.role)
+            sides["floor"].take(partial(baseline.page, request.which, person, ROLES[request.role], request.query))
     rows = [run.row(name, times[name]["product"].p95, times[name]["floor"].p95) for name in sorted(times)]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("inbox", slowest.value, slowest.floor)
-    for suffix, figure in MOST.items():
-        own, own_floor = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
-        yield run.row(f"inbox{suffix}", own, own_floor)
+    for suffix, statistic in MOST.items():
+        product_value, baseline_value = max(
+            (statistic(sides["product"]), statistic(sides["floor"])) for sides in times.values()
+        )
+        yield run.row(f"inbox{suffix}", product_value, baseline_value)
     yield from rows
     run.notes.append(f"inbox on {run.store.name} is {slowest.name}, the slowest of its {len(rows)} rows")
 
 
 @contextmanager
 def signed_in(run: Run, url: str, logins: Mapping[str, str]) -> Iterator[tuple[dict[str, Browser], Clock]]:
-    """Serve a database and sign one person of each role in; for a profile, in this process instead.
+    """Serve a database and sign in one person for each role. When profiling, serve it in this process.
 
-    Yields the browsers by role, and the processor time of whatever answers them.
+    Yield the browsers by role, and a clock for the CPU time of the process that serves them.
     """
     clock: Clock = time.process_time_ns
-    with ExitStack() as opened:
+    with ExitStack() as stack:
         if run.profile is None:
-            server = opened.enter_context(product(url, processes=1))
+            server = stack.enter_context(product(url, processes=1))
             browsers: dict[str, Browser] = {role: Browser(server.port) for role in logins}
             clock = server.cpu
         else:
-            client = opened.enter_context(in_this_process(url))
+            client = stack.enter_context(in_this_process(url))
             browsers = {role: InProcess(0, client=client) for role in logins}
             run.notes.append("pages were asked for in this process, for the profile: their figures are without HTTP")
         for role, browser in browsers.items():
-            opened.callback(browser.close)
+            stack.callback(browser.close)
             browser.sign_in(logins[role], PASSWORD)
         yield browsers, clock
 
 
 @dataclass(frozen=True, slots=True)
 class _Page:
-    """What is asked for in whose name, and the row that it counts for."""
+    """A request for an inbox page by one role, and the result row that it counts towards."""
 
     row: str
     role: str
@@ -109,30 +111,30 @@ class _Page:
 
 def _pages(browsers: dict[str, Browser]) -> Iterator[_Page]:
     for role, browser in browsers.items():
-        for which in TaskList:
+        for task_list in TaskList:
             for name, query in _FILTERS.items():
-                yield _Page("/".join(filter(None, ("inbox", which.value, name))), role, which, query)
-            following = _next_of(browser, which)
-            if following is not None:
-                yield _Page(f"inbox/{which.value}/{_SECOND}", role, which, following)
+                yield _Page("/".join(filter(None, ("inbox", task_list.value, name))), role, task_list, query)
+            next_query = _next_of(browser, task_list)
+            if next_query is not None:
+                yield _Page(f"inbox/{task_list.value}/{_SECOND}", role, task_list, next_query)
 
 
-def _next_of(browser: Browser, which: TaskList) -> dict[str, str] | None:
-    """Return what leads to the second page of a list, None where one page holds it."""
+def _next_of(browser: Browser, task_list: TaskList) -> dict[str, str] | None:
+    """Return the query parameters of a list's second page, or None if the list has only one page."""
     import lxml.html
 
-    found = lxml.html.fromstring(page(browser, which, {}))
-    links = found.xpath('//a[@rel="next"]/@href')
+    document = lxml.html.fromstring(page(browser, task_list, {}))
+    links = document.xpath('//a[@rel="next"]/@href')
     return dict(parse_qsl(urlsplit(str(links[0])).query)) if links else None
 
 
 def page(browser: Browser, which: TaskList, query: dict[str, str]) -> str:
-    """Ask for a page of a list; returns its text.
+    """Request a page of a task list, and return its HTML.
 
     Raises:
-        NotServed: The answer is another page.
+        NotServed: The response is not that list.
     """
-    answer = browser.get("/tasks?" + urlencode({**query, "tab": which.value}))
-    if answer.status != HTTPStatus.OK or f'name="tab" value="{which.value}"' not in answer.text:
-        raise NotServed(f"Expected the list {which.value!r} with {query}, but the answer was {answer.status}.")
-    return answer.text
+    response = browser.get("/tasks?" + urlencode({**query, "tab": which.value}))
+    if response.status != HTTPStatus.OK or f'name="tab" value="{which.value}"' not in response.text:
+        raise NotServed(f"Expected the list {which.value!r} with {query}, but the answer was {response.status}.")
+    return response.text

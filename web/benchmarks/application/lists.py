@@ -1,6 +1,6 @@
 """Reads workbooks with 1,000 and 10,000 rows of staff, projects and indicators.
 
-The floor is openpyxl, which takes the cells out of the same file and understands nothing of them.
+The baseline is openpyxl, which reads the cells of the same file without interpreting them.
 """
 
 from __future__ import annotations
@@ -34,15 +34,15 @@ def measure(run: Run) -> Iterator[Row]:
         ("lists/projects", read_projects, _projects),
         ("lists/indicators", read_indicators, _indicators),
     ):
-        of_few, of_many = (_read(run, read, _workbook(rows(count))) for count in (few, many))
-        yield run.row(f"{name}/{_FEW}", *of_few)
-        yield run.row(name, *of_many)
-        growth = [large / small * few / many for large, small in zip(of_many, of_few, strict=True)]
+        small_times, large_times = (_read(run, read, _workbook(rows(count))) for count in (few, many))
+        yield run.row(f"{name}/{_FEW}", *small_times)
+        yield run.row(name, *large_times)
+        growth = [large / small * few / many for large, small in zip(large_times, small_times, strict=True)]
         yield run.row(f"{name}/{_MANY}-to-{_FEW}", growth[0], growth[1], "x")
 
 
 def _read(run: Run, read: Callable[..., object], content: bytes) -> tuple[float, float]:
-    """Return how many milliseconds of processor time product and floor take."""
+    """Return the median CPU time of the product and of the baseline, in milliseconds."""
     count = run.size(7, 2)
     sides: dict[str, Work] = {
         "product": iter([partial(read, content, province="TH-52")] * count),
@@ -82,9 +82,9 @@ def _workbook(rows: Cells) -> bytes:
     sheet = book.create_sheet("ข้อมูล")
     for row in rows:
         sheet.append(row)
-    written = io.BytesIO()
-    book.save(written)
-    return written.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def _cells(content: bytes) -> int:

@@ -1,7 +1,9 @@
-"""What is kept of persons: every table, every column of text, why, on which basis, who sees it, how long, how it goes.
+"""The inventory of personal data, which covers every table and every text column.
 
-A column of text that stands in no entry fails a test, so that nothing personal is kept without somebody having said
-why. `saanphaen privacy inventory` prints it as a table.
+Each entry gives the purpose, legal basis, readers and retention period, and how anonymisation treats the data.
+
+A test fails if a text column is in no entry, so that no personal data is stored without a stated reason. `saanphaen
+privacy inventory` prints the inventory as a table.
 """
 
 from __future__ import annotations
@@ -30,8 +32,8 @@ from web.administration.privacy.inventory import due_dates as clocks
 from web.administration.privacy.table_descriptions import Way
 
 INVENTORY: Final = tuple(
-    kept
-    for part in (
+    description
+    for module in (
         organization,
         web,
         notifications,
@@ -50,9 +52,9 @@ INVENTORY: Final = tuple(
         changes,
         engine,
     )
-    for kept in part.TABLES
+    for description in module.TABLES
 )
-"""Every table of the product; diagrams and forms (`bpm_resource`) may not name persons, which is the author's duty."""
+"""The descriptions of all tables. Authors of diagrams and forms (`bpm_resource`) must not name people in them."""
 
-BY_TABLE: Final = {kept.table: kept for kept in INVENTORY}
-PERSONAL: Final = tuple(kept for kept in INVENTORY if kept.way is not Way.NONE)
+BY_TABLE: Final = {description.table: description for description in INVENTORY}
+PERSONAL: Final = tuple(description for description in INVENTORY if description.way is not Way.NONE)

@@ -1,4 +1,4 @@
-"""What the tables of trials and of what waits for a second person (trial_*, repair_*, second_*) keep of persons."""
+"""The personal data in the tables of approval requests, paper records, seals and test runs."""
 
 from __future__ import annotations
 

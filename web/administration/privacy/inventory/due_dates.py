@@ -1,4 +1,4 @@
-"""What the tables of calendar and due dates (cal_*, clock_*, recount_*, deadline_*) keep of persons."""
+"""The personal data in the tables of the holiday calendar, deadlines and their analytics."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the tables of the engine (bpm_*) keep of persons."""
+"""The personal data in the engine's tables (bpm_*)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the tables of messages (note_*, arrival_*) keep of persons."""
+"""The personal data in the tables of notifications (note_*, arrival_*)."""
 
 from __future__ import annotations
 

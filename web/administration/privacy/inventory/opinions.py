@@ -1,4 +1,4 @@
-"""What the register of opinions keeps of persons."""
+"""The personal data in the opinion register."""
 
 from __future__ import annotations
 

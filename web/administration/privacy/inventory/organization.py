@@ -1,4 +1,4 @@
-"""What the tables of the organisation (org_*) keep of persons."""
+"""The personal data in the tables of the organisation (org_*) and the search index."""
 
 from __future__ import annotations
 

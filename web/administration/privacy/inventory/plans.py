@@ -1,4 +1,4 @@
-"""What the tables of plans (plan_*), their content (content_*) and papers (paper_*) keep of persons."""
+"""The personal data in the tables of plans (plan_*), their content (content_*) and generated documents (paper_*)."""
 
 from __future__ import annotations
 

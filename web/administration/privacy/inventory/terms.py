@@ -1,4 +1,4 @@
-"""The words in which the inventory is written: legal bases, readers, times, and one entry."""
+"""Shared texts for the inventory (legal bases, readers and retention periods), and a builder for its entries."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from typing import Final
 
 from web.administration.privacy.table_descriptions import Kept, Sort, Way
 
+# The section numbers refer to Thailand's Personal Data Protection Act (PDPA).
 OFFICE: Final = "public task, s. 24 (4)"
 DUTY: Final = "legal duty, s. 24 (6)"
 SAFETY: Final = "legitimate interest, s. 24 (5): safety of the system"
@@ -16,12 +17,16 @@ ARCHIVED: Final = "as long as the plan, an official record"
 
 
 def table(name: str, way: Way, columns: str, facts: tuple[str, str, str, str]) -> Kept:
-    """Describe a table: its columns as `sort:one,another`; why it is kept, on which basis, who sees it, how long."""
-    sorts = {}
+    """Build the inventory entry of a table.
+
+    `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `Sort`. `facts`
+    gives the purpose, the legal basis, the readers and the retention period.
+    """
+    kinds = {}
     for part in columns.split():
-        sort, _sign, names = part.partition(":")
-        sorts.update(dict.fromkeys(names.split(","), Sort(sort)))
-    return Kept(name, *facts, way, sorts)
+        kind, _colon, names = part.partition(":")
+        kinds.update(dict.fromkeys(names.split(","), Sort(kind)))
+    return Kept(name, *facts, way, kinds)
 
 
 ENGINE_STATE: Final = ("running the process", OFFICE, ADMINISTRATORS, ARCHIVED)

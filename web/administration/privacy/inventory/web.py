@@ -1,4 +1,4 @@
-"""What the tables of the pages (web_*) keep of persons."""
+"""The personal data in the tables of the web application (web_*) and of imports."""
 
 from __future__ import annotations
 
