@@ -19,7 +19,8 @@ EXTENSION: Final = "saanphaen_api"
 
 def mount_api(app: Flask, services: Composition) -> None:
     """Serve the API alongside the web interface. The demo loads it on first use, because few visitors call it."""
-    main_wsgi_app, lock = app.wsgi_app, threading.Lock()
+    main_wsgi_app = app.wsgi_app
+    lock = threading.Lock()
 
     def api() -> Flask:
         with lock:

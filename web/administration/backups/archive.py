@@ -51,7 +51,8 @@ class Writer:
         compression = zipfile.ZIP_DEFLATED if packs else zipfile.ZIP_STORED
         entry = zipfile.ZipInfo(name)
         entry.compress_type = compression
-        digest, size = hashlib.sha256(), 0
+        digest = hashlib.sha256()
+        size = 0
         with source.open("rb") as source_file, self._file.open(entry, "w", force_zip64=True) as target:
             while chunk := source_file.read(_CHUNK):
                 digest.update(chunk)
@@ -114,7 +115,8 @@ class Reader:
         Raises:
             NoBackup: A member does not match the manifest.
         """
-        total, done = sum(member.size for member in self.manifest.members), 0
+        total = sum(member.size for member in self.manifest.members)
+        done = 0
         for member in self.manifest.members:
             for chunk in self._read(member):
                 done += len(chunk)
@@ -133,7 +135,8 @@ class Reader:
             os.fsync(file.fileno())
 
     def _read(self, member: Member) -> Iterator[bytes]:
-        digest, size = hashlib.sha256(), 0
+        digest = hashlib.sha256()
+        size = 0
         damage_message = f"Expected {member.name} as it was written, but it was damaged."
         with _refusing(damage_message), self._file.open(member.name) as member_file:
             while chunk := _next(member_file):

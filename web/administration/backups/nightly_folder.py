@@ -46,12 +46,10 @@ def kept_in(folder: Path) -> list[Kept]:
 
 def last_good(folder: Path | None) -> dt.datetime | None:
     """Return the time of the latest intact backup, or None if this machine can see none."""
+    if folder is None:
+        return None
     try:
-        return (
-            next((backup.made_at for backup in kept_in(folder) if backup.is_sound), None)
-            if folder is not None
-            else None
-        )
+        return next((backup.made_at for backup in kept_in(folder) if backup.is_sound), None)
     except OSError:
         return None
 

@@ -62,7 +62,8 @@ class PostgresqlStore:
                     raise BackupRefused("Expected a database of Saanphaen, but the url names another one.")
                 snapshot = connection.execute(text("SELECT pg_export_snapshot()")).scalar_one()
                 self._run_dump(programs["pg_dump"], path, snapshot, tell)
-                counts, files = counts_of(connection), named_files(connection)
+                counts = counts_of(connection)
+                files = named_files(connection)
                 version = str(connection.execute(text("SHOW server_version")).scalar_one())
         finally:
             database.dispose()
@@ -157,7 +158,8 @@ class PostgresqlTarget:
         with tempfile.TemporaryDirectory(dir=dump.parent) as name:
             script = Path(name) / "load.sql"
             self._write_script(dump, script)
-            before, after = Path(name) / "before.sql", Path(name) / "after.sql"
+            before = Path(name) / "before.sql"
+            after = Path(name) / "after.sql"
             before.write_text(self._drop, "utf-8")
             after.write_text(_checking(counts, audit), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]

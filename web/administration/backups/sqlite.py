@@ -103,7 +103,8 @@ class SqliteTarget:
 
     def __init__(self, path: Path) -> None:
         self._path = path
-        self.is_empty, self.is_ours = True, False
+        self.is_empty = True
+        self.is_ours = False
         if path.exists() and path.stat().st_size:
             try:
                 with _alone(path, timeout=_PATIENCE) as connection:
@@ -112,7 +113,8 @@ class SqliteTarget:
             except OperationalError:
                 raise
             except DatabaseError:  # The file is corrupt, so a restore must be allowed to replace it.
-                self.is_empty, self.is_ours = False, True
+                self.is_empty = False
+                self.is_ours = True
 
     def ensure_unused(self) -> None:
         """Refuse a file that another process has open.

@@ -94,7 +94,9 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> list[Admission]:
-        session, now, position = uow.session, uow.now, planner_of(self.unit)
+        session = uow.session
+        now = uow.now
+        position = planner_of(self.unit)
         person = register_person(session, self.name).id
         appoint(session, person, position, start=first_today(session, position, person, now), actor=uow.actor, now=now)
         invitees = find_invitees(session, now=now, persons=[person])
@@ -170,7 +172,8 @@ def colleague() -> str | tuple[str, int] | Response:
 def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
     site = composition().settings.site_url or request.url_root
     with reading() as read:
-        unit, form = own_unit(), colleague_form(read)
+        unit = own_unit()
+        form = colleague_form(read)
         in_force = select(Document.id).where(Document.unit == unit, Document.state.in_(_IN_FORCE), DEVELOPMENT_PLAN)
         return render_template(
             "first_steps/unit.html",

@@ -156,7 +156,8 @@ def asked_act(number: int) -> str:
 @requires_role(ADMINISTRATOR)
 def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Approve a change request, reject it with a reason, or withdraw it."""
-    state, note = RequestState(answer), request.form.get("note", "").strip()
+    state = RequestState(answer)
+    note = request.form.get("note", "").strip()
     with reading() as read:
         change_request = get_change(read.session, number)
         may_approve = may_approve_repair(read, change_request.asked_by)
@@ -189,7 +190,8 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
 
 
 def _list(parameters: MultiDict[str, str], text: str) -> str:
-    show_all, before = parameters.get("all") == "1", int_cursor("before", parameters)
+    show_all = parameters.get("all") == "1"
+    before = int_cursor("before", parameters)
     with reading() as read:
         change_requests = find_changes(
             read.session, waiting=not show_all, text=text, before=before, limit=ACTS_OF_PAGE + 1
@@ -214,10 +216,8 @@ def _list(parameters: MultiDict[str, str], text: str) -> str:
 
 def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     """Apply a request, or close it as outdated. A result that is shown only once, such as a slip, is the response."""
-    number, command = (
-        change_request.id,
-        command_of(change_request) if change_request.kind else review(change_request).command,
-    )
+    number = change_request.id
+    command = command_of(change_request) if change_request.kind else review(change_request).command
     page_url = url_for("operations.asked_act", number=number)
     presentation = presentation_of(command.kind if command is not None else "")
     if change_request.is_waiting and presentation.needs_proof and not current_user.confirmed:

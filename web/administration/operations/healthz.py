@@ -29,7 +29,9 @@ def healthz() -> Response:
     """
     try:
         with reading() as read:
-            workers, now, due = look(read.session, read.now), read.now, read.jobs.earliest_due()
+            workers = look(read.session, read.now)
+            now = read.now
+            due = read.jobs.earliest_due()
             read_only = is_read_only(read.session.connection())
     except DatabaseUnavailable as error:
         return _answer({"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"})

@@ -101,12 +101,12 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
         subject = subjects.get((instance.business_key or "") if instance else "")
         rows.append(
             StuckLine(
-                incident,
-                instance,
-                subject,
-                _title(read, instance, subject),
-                _step(read, instance, incident.element_id),
-                _trouble(read, instance, incident),
+                incident=incident,
+                instance=instance,
+                subject=subject,
+                title=_title(read, instance, subject),
+                step=_step(read, instance, incident.element_id),
+                trouble=_trouble(read, instance, incident),
             )
         )
     return rows

@@ -61,7 +61,8 @@ def choose_doer(instance_id: str) -> str:
 def give(instance_id: str) -> tuple[str, int] | Response:
     """Reassign the task to the chosen position or person."""
     with reading() as read:
-        page, position = _read(read, instance_id), ""
+        page = _read(read, instance_id)
+        position = ""
         if page.task is not None and not page.own:
             page, position = _checked(read, page)
             if not position:
@@ -75,7 +76,8 @@ def give(instance_id: str) -> tuple[str, int] | Response:
 
 
 def _read(read: Reading, instance_id: str) -> GivePage:
-    instance, form_data = read.instances.get(instance_id), request.form.to_dict(flat=False)
+    instance = read.instances.get(instance_id)
+    form_data = request.form.to_dict(flat=False)
     tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
     task_id = request.args.get("task")
     task = next(
@@ -91,14 +93,14 @@ def _read(read: Reading, instance_id: str) -> GivePage:
     unit = str(instance.variables.get(UNIT) or NATION)
     nearby_units = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
     return GivePage(
-        instance,
-        title_of(read, instance),
-        task,
-        ", ".join(position_titles),
-        task is not None and read.tasks.get(task.task_id).element_id in reserved,
-        look_up(Positions(read, homes=nearby_units), "position", form_data, label=_("Position")),
-        look_up(anybody(read, near=nearby_units), "person", form_data, label=_("Person")),
-        request.form.get("reason", "").strip(),
+        run=instance,
+        title=title_of(read, instance),
+        task=task,
+        own=", ".join(position_titles),
+        is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,
+        position=look_up(Positions(read, homes=nearby_units), "position", form_data, label=_("Position")),
+        person=look_up(anybody(read, near=nearby_units), "person", form_data, label=_("Person")),
+        reason=request.form.get("reason", "").strip(),
     )
 
 

@@ -70,24 +70,34 @@ class Stranded:
 
 def read_stranded(read: Reading) -> Stranded:
     """Return the stranded plans and the unattended tasks. Plans without a task come before those with a vacancy."""
-    found = sorted((one for one in movers(read, filled) if one.is_unreported), key=lambda one: one.by is By.VACANT)
-    unsigned = unsignable(read)
-    known = {*(one.task_id for one in found), *(task.id for task in unsigned)}
-    tasks = unattended(read, demo=composition().settings.demo, besides=known)
-    unnamed = [one for one in tasks if one.persons or not one.groups]  # nobody can move their runs on
-    tasks = [one for one in tasks if one.groups and not one.persons]
-    groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
+    unreported = (step for step in movers(read, filled) if step.is_unreported)
+    pending_steps = sorted(unreported, key=lambda step: step.by is By.VACANT)
+    unsignable_tasks = unsignable(read)
+    listed_ids = {*(step.task_id for step in pending_steps), *(task.id for task in unsignable_tasks)}
+    all_tasks = unattended(read, demo=composition().settings.demo, besides=listed_ids)
+    # A task for named people, or for no position at all, blocks its instance.
+    blocking_tasks = [task for task in all_tasks if task.persons or not task.groups]
+    tasks = [task for task in all_tasks if task.groups and not task.persons]
+    groups = {group for step in pending_steps[:SHOWN] for group in step.groups}
+    groups.update(group for task in tasks[:SHOWN] for group in task.groups)
     titles = directory().group_titles(read.session, groups)
     existing_positions = existing(read.session, groups)
+
+    plan_rows = [_of_unsignable(read, task) for task in unsignable_tasks[:SHOWN]]
+    plan_rows += [
+        _of_persons(read, task) if task.persons else _of_nobody(read, task.task_id) for task in blocking_tasks[:SHOWN]
+    ]
+    for step in pending_steps[:SHOWN]:
+        step_titles = [titles[group] for group in step.groups]
+        plan_rows.append(_line(read, step, step_titles, existing_positions))
+    task_rows = [
+        UnattendedLine(task, ", ".join(titles[group] for group in task.groups), *_why(task)) for task in tasks[:SHOWN]
+    ]
     return Stranded(
-        len(found) + len(unnamed) + len(unsigned),
-        [
-            *(_of_unsignable(read, task) for task in unsigned[:SHOWN]),
-            *(_of_persons(read, one) if one.persons else _of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
-            *(_line(read, one, [titles[group] for group in one.groups], existing_positions) for one in found[:SHOWN]),
-        ],
-        len(tasks),
-        [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
+        total=len(pending_steps) + len(blocking_tasks) + len(unsignable_tasks),
+        lines=plan_rows,
+        unattended_total=len(tasks),
+        unattended=task_rows,
     )
 
 
@@ -105,12 +115,11 @@ def _order_url(position: str) -> str:
 
 def _of_unsignable(read: Reading, task: Task) -> StrandedLine:
     """Return the row for a task that no available person may sign."""
-    instance, position = read.instances.get(task.instance_id), task.candidate_groups[0]
+    instance = read.instances.get(task.instance_id)
+    position = task.candidate_groups[0]
     reason = unsignable_words(task.name, directory().group_title(read.session, position))
-    page_url, remedy_url = (
-        url_for("processes.instance", instance_id=instance.id),
-        url_for("staffing.show", position=position, order=1),
-    )
+    page_url = url_for("processes.instance", instance_id=instance.id)
+    remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
     return StrandedLine(title_of(read, instance), page_url, task.created_at, reason, remedy, remedy_url, posts=False)
 
@@ -123,7 +132,8 @@ def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
         step=task.name,
         names=", ".join(names.get(person, person) for person in task.persons),
     )
-    instance, remedy_url = read.instances.get(task.instance_id), _give_url(task.instance_id, task.task_id)
+    instance = read.instances.get(task.instance_id)
+    remedy_url = _give_url(task.instance_id, task.task_id)
     page_url = url_for("processes.instance", instance_id=instance.id)
     return StrandedLine(title_of(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, posts=False)
 
@@ -162,12 +172,12 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("processes.repair", instance_id=instance.id, value=next(iter(empty_variables), None))
     return StrandedLine(
-        title_of(read, instance),
-        page_url,
-        task.created_at,
-        reason,
-        remedy,
-        remedy_url,
+        title=title_of(read, instance),
+        url=page_url,
+        since=task.created_at,
+        reason=reason,
+        remedy=remedy,
+        remedy_url=remedy_url,
         posts=False,
         give_url=_give_url(instance.id, task.id),
     )
@@ -188,17 +198,15 @@ def _line(
         reason, remedy = _no_such_position()
         full_reason = f"“{pending_step.step}” · {', '.join(titles)}: {reason}"
         instance_id = read.tasks.get(pending_step.task_id).instance_id
-        remedy_url, reassign_url = (
-            url_for("processes.repair", instance_id=instance_id),
-            _give_url(instance_id, pending_step.task_id),
-        )
+        remedy_url = url_for("processes.repair", instance_id=instance_id)
+        reassign_url = _give_url(instance_id, pending_step.task_id)
         return StrandedLine(
-            pending_step.title,
-            page_url,
-            pending_step.since,
-            full_reason,
-            remedy,
-            remedy_url,
+            title=pending_step.title,
+            url=page_url,
+            since=pending_step.since,
+            reason=full_reason,
+            remedy=remedy,
+            remedy_url=remedy_url,
             posts=False,
             give_url=reassign_url,
         )
@@ -210,12 +218,12 @@ def _line(
             position=", ".join(titles),
         )
         return StrandedLine(
-            pending_step.title,
-            page_url,
-            pending_step.since,
-            reason,
-            str(_("Appoint somebody")),
-            _appoint_url(vacant),
+            title=pending_step.title,
+            url=page_url,
+            since=pending_step.since,
+            reason=reason,
+            remedy=str(_("Appoint somebody")),
+            remedy_url=_appoint_url(vacant),
             posts=False,
             order_url=_order_url(vacant),
         )

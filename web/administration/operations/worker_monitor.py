@@ -52,8 +52,10 @@ class Watch:
 
     def look(self, session: Session, now: dt.datetime) -> list[Watched]:
         """Return the workers that have written a heartbeat, the most recent first."""
-        monotonic_now, previous_heartbeats = self._steady(), self._heard
-        workers, heartbeats = [], {}
+        monotonic_now = self._steady()
+        previous_heartbeats = self._heard
+        workers = []
+        heartbeats = {}
         for name, started_at, seen_at in session.execute(_LATEST):
             previous = previous_heartbeats.get(name)
             heartbeats[name] = previous if previous is not None and previous[0] == seen_at else (seen_at, monotonic_now)

@@ -70,7 +70,8 @@ class VitalSigns:
 
 def read_vital_signs(read: Reading) -> VitalSigns:
     """Read the current health of the system. Each figure needs one indexed query."""
-    session, now = read.session, read.now
+    session = read.session
+    now = read.now
     earliest = read.jobs.earliest_due()
     return VitalSigns(
         now=now,

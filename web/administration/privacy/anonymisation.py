@@ -117,7 +117,8 @@ def preview(read: UnitOfWork, subject: Subject) -> Preview:
         for description in PERSONAL
         for name, count in _counts(session, description, subject).items()
     ]
-    shares.append(Share("content_change", lines_read_with(session, subject.names), Way.REPLACED))  # as it is read
+    # In the change log, names are replaced when it is read.
+    shares.append(Share("content_change", lines_read_with(session, subject.names), Way.REPLACED))
     return Preview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
 
 
@@ -195,11 +196,8 @@ def _counts(session: Session, description: Kept, subject: Subject) -> dict[str, 
     if description.table == "org_person" and subject.is_erased:
         return {}
     if description.table == "web_account":
-        conditions = [
-            condition & ~table.c.login.startswith("erased-")
-            for condition in conditions
-            for table in [rows.table_of(description)]
-        ]
+        table = rows.table_of(description)
+        conditions = [condition & ~table.c.login.startswith("erased-") for condition in conditions]
     return rows.counts(session, [(description, or_(*conditions) if conditions else None)])
 
 

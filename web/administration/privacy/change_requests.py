@@ -41,9 +41,9 @@ def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> No
         if any(marker in request.payload for marker in markers):
             person_texts += [request.payload, request.says]
         addresses = {address.lower() for address in _ADDRESS.findall(" ".join([current_email or "", *person_texts]))}
-        request.payload, request.differences, request.says = (
-            _without(text, addresses, reference) for text in (request.payload, request.differences, request.says)
-        )
+        request.payload = _without(request.payload, addresses, reference)
+        request.differences = _without(request.differences, addresses, reference)
+        request.says = _without(request.says, addresses, reference)
         expire(uow, request)
 
 

@@ -12,7 +12,7 @@ class Sort(StrEnum):
     PERSON = "person"  # a person ID, which reveals nothing by itself
     NAME = "name"  # a person's name
     CONTACT = "contact"  # an email address or account name
-    SECRET = "secret"  # noqa: S105 (the name of a sort): password and the like, hashed or sealed; never handed out
+    SECRET = "secret"  # noqa: S105 (not a password): a hashed or encrypted credential, which is never exported
     TRACE = "trace"  # an IP address or browser identification
     TEXT = "text"  # free text, which may name people
     DATA = "data"  # structured input (JSON), which may name people

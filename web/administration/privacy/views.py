@@ -95,7 +95,12 @@ def _people(search_text: str) -> str:
     with reading() as read:
         people = whole_register(read)
         by_id = people.chosen(search_text) if search_text else None
-        hits = Hits((by_id,)) if by_id else people.find(search_text) if search_text else _gone(read)
+        if by_id:
+            hits = Hits((by_id,))
+        elif search_text:
+            hits = people.find(search_text)
+        else:
+            hits = _gone(read)
         return render_template("privacy/index.html", found=hits, wanted=search_text)
 
 

@@ -20,7 +20,9 @@ class DailySweep:
     """Purges expired data at the worker's first poll and then once a day. The worker calls it after every poll."""
 
     def __init__(self, engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> None:
-        self._engine, self._settings, self._store = engine, settings, store
+        self._engine = engine
+        self._settings = settings
+        self._store = store
         self._last: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import StateConflict
-from web.administration.service_accounts import labels as words
+from web.administration.service_accounts import labels
 from web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
 from web.core.composition import Reading, composition, reading, transact
 from web.core.forms.change_commands import presents, value_kind
@@ -41,9 +41,9 @@ PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
 
 presents(commands.AddServiceAccount, subject=lambda _read, command: command.name)
-value_kind("service_field", lambda _read, field: words.FIELDS[field])
-value_kind("service_scope", lambda _read, scope: words.scope_label(scope))
-value_kind("service_unit", words.unit_label)
+value_kind("service_field", lambda _read, field: labels.FIELDS[field])
+value_kind("service_scope", lambda _read, scope: labels.scope_label(scope))
+value_kind("service_unit", labels.unit_label)
 
 
 class AccountForm(Form):
@@ -104,11 +104,16 @@ def index() -> str:
         candidates = queries.list_accounts(read.session, limit=PAGE_SIZE + 1, before=int_cursor("before"))
         accounts, page = cursor_page("before", candidates, PAGE_SIZE, lambda account: account.id)
         rows = [
-            (one, words.unit_label(read, one.unit), queries.state_of(one, read.now), queries.last_day_of(one))
-            for one in accounts
+            (
+                account,
+                labels.unit_label(read, account.unit),
+                queries.state_of(account, read.now),
+                queries.last_day_of(account),
+            )
+            for account in accounts
         ]
         is_served = settings.api or settings.demo
-        return render_template("service_accounts/index.html", rows=rows, page=page, words=words, is_served=is_served)
+        return render_template("service_accounts/index.html", rows=rows, page=page, words=labels, is_served=is_served)
 
 
 @blueprint.get("/new")

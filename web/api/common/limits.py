@@ -33,7 +33,8 @@ class _Rates:
     def count(self, client: str, minute: int) -> int:
         with self._lock:
             if minute != self._minute:
-                self._minute, self._counts = minute, Counter()
+                self._minute = minute
+                self._counts = Counter()
             self._counts[client] += 1
             return self._counts[client]
 
@@ -85,8 +86,9 @@ def _check_value(value: object, depth: int) -> None:
     if isinstance(value, dict | list):
         if depth > MAX_DEPTH:
             _refuse(f"The body may be nested at most {MAX_DEPTH} levels deep.")
-        for inner in (*value, *value.values()) if isinstance(value, dict) else value:
-            _check_value(inner, depth + 1)
+        children = (*value, *value.values()) if isinstance(value, dict) else value
+        for child in children:
+            _check_value(child, depth + 1)
 
 
 def _refuse_constant(name: str) -> NoReturn:

@@ -25,7 +25,8 @@ def token() -> dict[str, object]:
         code = "unsupported_grant_type" if grant else "invalid_request"
         raise ApiProblem(400, code, "Send a form with grant_type=client_credentials, client_id and client_secret.")
     basic = request.authorization if request.headers.get("Authorization", "").isascii() else None
-    account = authenticate(hash_of(request.form.get("client_secret") or (basic.password if basic else "") or ""))
+    basic_password = basic.password if basic else ""
+    account = authenticate(hash_of(request.form.get("client_secret") or basic_password or ""))
     now = composition().engine.clock.now()
     lifetime = min(LIFETIME, account.expires_at - now)
     return {

@@ -170,7 +170,8 @@ def get_budget_year(_query: Json, year_id: int) -> object:
     with reading() as read:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
-        position, comptroller_money = position_of(session, year_id), None
+        position = position_of(session, year_id)
+        comptroller_money = None
         money = breakdown_of(position)
         if is_whole := access.may_read(year.unit):
             comptroller_money = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
@@ -204,7 +205,8 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
         page = by_id(session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query)
-        position, statuses = position_of(session, year_id), statuses_of(session, [year_id], day_of(read.now))
+        position = position_of(session, year_id)
+        statuses = statuses_of(session, [year_id], day_of(read.now))
         paid_on = spending_dates(session, year_id, position)
         items = [
             Extended(

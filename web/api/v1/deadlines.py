@@ -53,7 +53,8 @@ def list_deadlines(query: Json) -> Json:
     criteria = Wish(lateness=Lateness.LATE if query.get("late") else None)
     with reading() as read:
         extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
-        days_off, size = days_off_of(read.session), query["limit"] + 1
+        days_off = days_off_of(read.session)
+        size = query["limit"] + 1
         page = worklist(
             read.session, extent, criteria, now=read.now, days_off_of=days_off, size=size, skip=offset(query)
         )

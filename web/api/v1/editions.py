@@ -175,7 +175,8 @@ def get_edition(_query: Json, plan_id: int, number: int) -> object:
 def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     """List an edition's projects. The plan's read log records the request."""
     sealed = _read_content(plan_id, number, query)
-    content, unread = from_file(sealed), unread_in_file(sealed)
+    content = from_file(sealed)
+    unread = unread_in_file(sealed)
     page = by_position(content.every(kinds.Project)[offset(query) :], query)
     items = []
     for project in page["items"]:
@@ -234,8 +235,12 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
         alarm(file, caller().actor)
         raise ApiProblem(409, error.code, "This edition is damaged. Ask the operator to restore a backup.") from error
     if request.method != "HEAD":
-        way, goes_on = ReadingWay.SHOWN, "after" in query
-        command(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
+        is_later_page = "after" in query
+        command(
+            lambda uow: keep_reading(
+                uow.session, file, way=ReadingWay.SHOWN, goes_on=is_later_page, actor=uow.actor, now=uow.now
+            )
+        )
     return sealed
 
 

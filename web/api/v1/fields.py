@@ -44,7 +44,8 @@ class _Patterned(fields.Field[Any]):
 class Id(_Patterned):
     """An id, as a string because JavaScript rounds large numbers."""
 
-    pattern, example = ID, "42"
+    pattern = ID
+    example = "42"
 
     @override
     def _serialize(self, value: Any, *_args: Any, **_options: Any) -> str | None:
@@ -58,7 +59,8 @@ class Id(_Patterned):
 class Number(_Patterned):
     """An exact decimal number."""
 
-    pattern, example = r"-?[0-9]{1,20}(\.[0-9]{1,30})?", "1234.5"
+    pattern = r"-?[0-9]{1,20}(\.[0-9]{1,30})?"
+    example = "1234.5"
 
     @override
     def _serialize(self, value: Any, *_args: Any, **_options: Any) -> str | None:

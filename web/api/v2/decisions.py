@@ -28,7 +28,9 @@ def evaluate_decision() -> Response:
     with reading() as read:
         tenant = checked_tenant(read, body.text("tenantId"))
         result = read.decisions.evaluate(id_or_key, body.variables())
-    key, decision, failures = random_key(Kind.EVALUATION), result.definition, result.outcome.failures
+    key = random_key(Kind.EVALUATION)
+    decision = result.definition
+    failures = result.outcome.failures
     tables = [
         {
             **_identity(result.deployed_with.get(table.name, decision), tenant),

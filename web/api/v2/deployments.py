@@ -28,7 +28,8 @@ _SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirement
 @requires("deploy")
 def deploy() -> Response:
     """Deploy the files of a multipart request. All units share the definitions."""
-    files, options = _files(), Body(request.form.to_dict(), ("tenantId",))
+    files = _files()
+    options = Body(request.form.to_dict(), ("tenantId",))
     if all(name.endswith(".form") for name in files):
         raise invalid(_UNUSED.format(", ".join(files)))
 

@@ -32,7 +32,8 @@ def complete_with_form(uow: UnitOfWork, task: Task, sent: Mapping[str, object], 
     form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=days_of_task(uow, task))
     task_variables = form.without_decision(task.variables)
     tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)
-    inputs, undeclared = tree.known(), dict(sent)
+    inputs = tree.known()
+    undeclared = dict(sent)
     for node in tree.walk():
         field = node.field
         if field.key in sent and not field.scope and not node.row:
@@ -64,7 +65,8 @@ def _inputs(field: Field, value: object) -> Inputs:
 
 
 def _rows(node: Node, value: object) -> Inputs:
-    field, rows = node.field, [] if value is None else value
+    field = node.field
+    rows = [] if value is None else value
     if not isinstance(rows, list) or len(rows) > MAX_ROWS or not all(isinstance(row, dict) for row in rows):
         raise _refused(f"`{field.key}` must be an array of at most {MAX_ROWS} objects.")
     ids = [child.row for child in node.children] if field.fixed_rows else [f"n{index}" for index in range(len(rows))]

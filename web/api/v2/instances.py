@@ -54,7 +54,8 @@ def start_instance() -> Response:
         *("processDefinitionId", "processDefinitionKey", "processDefinitionVersion", "processDefinitionVersionTag"),
         *("variables", "businessId", "tenantId", "awaitCompletion", "fetchVariables", "requestTimeout"),
     )
-    names, timeout = body.texts("fetchVariables"), body.integer("requestTimeout", 0, 0, MAX_MILLISECONDS)
+    names = body.texts("fetchVariables")
+    timeout = body.integer("requestTimeout", 0, 0, MAX_MILLISECONDS)
     variables: Mapping[str, object] = {}
     if body.flag("awaitCompletion"):
         instance = _run_to_end(body, timeout)
@@ -114,7 +115,8 @@ def _start(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> Inst
         definition = uow.deployments.get(id_of(Kind.DEFINITION, body.fields["processDefinitionKey"]))
         if version not in (_LATEST, definition.version):
             raise invalid("`processDefinitionKey` identifies another version. Leave out `processDefinitionVersion`.")
-        process_id, version = definition.key, definition.version
+        process_id = definition.key
+        version = definition.version
     if tag and version != _LATEST:
         raise invalid("Choose the version by its key, its number or its tag, not by several of them.")
     return uow.instances.start(
@@ -133,7 +135,8 @@ def _run_to_end(body: Body, timeout: int) -> Instance:
         instance = command(partial(_start, body, body.prepared_variables()))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):
-            instance, deadline = _read_again(instance), deadline_after(timeout)
+            instance = _read_again(instance)
+            deadline = deadline_after(timeout)
             if instance.ended_at is None:
                 waiter.wait(instance.id, deadline)
                 instance = _read_again(instance)
@@ -155,7 +158,8 @@ def _read_again(instance: Instance) -> Instance:
 
 
 def _describe(hit: Hit[Instance]) -> dict[str, object]:
-    instance, parent = hit.record, hit.record.parent_id
+    instance = hit.record
+    parent = hit.record.parent_id
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, instance.id),

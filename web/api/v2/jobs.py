@@ -56,7 +56,8 @@ def activate_jobs() -> Response:
         "withLease",
     )
     wait = body.integer("requestTimeout", 0, -MAX_MILLISECONDS, MAX_MILLISECONDS)
-    activation, deadline = _Activation(body), deadline_after(wait)
+    activation = _Activation(body)
+    deadline = deadline_after(wait)
     jobs = activation.attempt()
     if not jobs and wait >= 0:
         jobs = poll(activation.wanted, deadline, activation.attempt)
@@ -68,7 +69,8 @@ def activate_jobs() -> Response:
 def complete_job(key: str) -> Response:
     """Complete a job with its result variables."""
     body = read_body("variables", _TOKEN)
-    variables, owner = body.prepared_variables(), _owner(body.text(_TOKEN))
+    variables = body.prepared_variables()
+    owner = _owner(body.text(_TOKEN))
     return _on_job(key, lambda uow, job: uow.jobs.finish(job.id, variables, worker=owner, with_variables=False))
 
 
@@ -77,7 +79,8 @@ def complete_job(key: str) -> Response:
 def fail_job(key: str) -> Response:
     """Report a failed attempt. Without retries, it becomes an incident."""
     body = read_body("retries", "errorMessage", "retryBackOff", "variables", _TOKEN)
-    variables, owner = body.prepared_variables(), _owner(body.text(_TOKEN))
+    variables = body.prepared_variables()
+    owner = _owner(body.text(_TOKEN))
     retries = max(0, body.integer("retries", 0, -_MAX_RETRIES, _MAX_RETRIES))  # workers subtract one, even from zero
     delay = dt.timedelta(milliseconds=body.integer("retryBackOff", 0, maximum=MAX_MILLISECONDS))
     message = (body.text("errorMessage") or "The worker gave no reason.")[:_MAX_MESSAGE]
@@ -94,8 +97,10 @@ def fail_job(key: str) -> Response:
 def throw_job_error(key: str) -> Response:
     """End a job with a BPMN error."""
     body = read_body("errorCode", "errorMessage", "variables", _TOKEN)
-    variables, owner = body.prepared_variables(), _owner(body.text(_TOKEN))
-    code, message = body.required_text("errorCode"), (body.text("errorMessage") or "")[:_MAX_MESSAGE]
+    variables = body.prepared_variables()
+    owner = _owner(body.text(_TOKEN))
+    code = body.required_text("errorCode")
+    message = (body.text("errorMessage") or "")[:_MAX_MESSAGE]
     return _on_job(key, lambda uow, job: uow.jobs.throw_error(job.id, code, message, variables, worker=owner))
 
 
@@ -104,7 +109,8 @@ def throw_job_error(key: str) -> Response:
 def update_job(key: str) -> Response:
     """Set the retries of a job, the time left on its lease, or both."""
     body = read_body("changeset", _TOKEN)
-    changes, owner = body.part("changeset", "retries", "timeout"), _owner(body.text(_TOKEN))
+    changes = body.part("changeset", "retries", "timeout")
+    owner = _owner(body.text(_TOKEN))
     if not changes.fields:
         raise invalid("`changeset` must contain `retries` or `timeout`.")
     retries = changes.integer("retries", 1, 1, _MAX_RETRIES)
@@ -172,7 +178,8 @@ class _Activation:
     def _as_json(
         self, uow: UnitOfWork, job: Job, instances: dict[str, Instance], deadline: dt.datetime
     ) -> dict[str, object]:
-        instance, variables = instances[str(job.instance_id)], job.variables
+        instance = instances[str(job.instance_id)]
+        variables = job.variables
         is_restricted = is_statutory(instance.process_id) or is_statutory(instances[instance.root_id].process_id)
         if is_restricted and not uow.deployments.process(instance.definition_id).elements[str(job.element_id)].inputs:
             variables = {}  # Without input mappings, the job would expose every variable of the plan.
@@ -205,7 +212,8 @@ class _Activation:
 
 def _tenants(body: Body) -> Collection[str] | None:
     """Return the named units, or else all units that the account sees."""
-    requested, tenant_filter = set(body.texts("tenantIds")), body.text("tenantFilter")
+    requested = set(body.texts("tenantIds"))
+    tenant_filter = body.text("tenantFilter")
     if tenant_filter not in (None, "PROVIDED", "ASSIGNED"):
         raise invalid("`tenantFilter` must be PROVIDED or ASSIGNED.")
     with reading() as read:

@@ -30,7 +30,8 @@ def read_query(fields: Mapping[str, Field], *parameters: str) -> Query:
     body = read_body("filter", "sort", "page", parameters=parameters)
     page = body.part("page", "limit", "after", "from")
     order = [name for term in body.array("sort", _MAX_SORT_FIELDS) if (name := _sort_term(term, fields))]
-    cursor, offset = page.text("after"), page.integer("from", 0)
+    cursor = page.text("after")
+    offset = page.integer("from", 0)
     if cursor and offset:
         raise invalid("Send either `page.after` or `page.from`.")
     limit = page.integer("limit", 100, 1, _MAX_PAGE)
@@ -90,7 +91,8 @@ def instance_fields(hit: Hit[Any], instance_id: str) -> dict[str, object]:
 
 def _sort_term(raw_term: object, fields: Mapping[str, Field]) -> str:
     term = Body(raw_term, ("field", "order"), "sort[]")
-    name, direction = term.required_text("field"), (term.text("order") or "ASC").upper()
+    name = term.required_text("field")
+    direction = (term.text("order") or "ASC").upper()
     sortable = [field_name for field_name, field in fields.items() if field.sortable]
     if name not in sortable or direction not in ("ASC", "DESC"):
         raise invalid(f"`sort` takes the order ASC or DESC, and the fields {', '.join(sortable)}.")

@@ -80,7 +80,8 @@ def get_task_form(key: str) -> Response:
 def assign_task(key: str) -> Response:
     """Assign a task."""
     body = read_body("assignee", "allowOverride", "action")
-    assignee, overrides = body.required_text("assignee"), body.flag("allowOverride", default=True)
+    assignee = body.required_text("assignee")
+    overrides = body.flag("allowOverride", default=True)
 
     def assign(uow: UnitOfWork) -> None:
         task = uow.tasks.hold(_find(uow, key).record.id)
@@ -97,7 +98,8 @@ def assign_task(key: str) -> Response:
 def complete_task(key: str) -> Response:
     """Complete a task. If it has a form, the variables must pass the form's checks."""
     body = read_body("variables", "action")
-    variables, action = body.variables(), body.text("action", MAX_NAME)
+    variables = body.variables()
+    action = body.text("action", MAX_NAME)
 
     def complete(uow: UnitOfWork) -> None:
         task = uow.tasks.hold(_find(uow, key).record.id)

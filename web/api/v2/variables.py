@@ -67,7 +67,8 @@ def search_variables() -> Response:
 def set_variables(key: str) -> Response:
     """Set variables, given the key of an instance or of one of its active elements."""
     body = read_body("variables", "local")
-    variables, is_element = body.prepared_variables(), find_id(Kind.INSTANCE, key) is None
+    variables = body.prepared_variables()
+    is_element = find_id(Kind.INSTANCE, key) is None
     if not variables:
         raise invalid("`variables` must contain at least one variable.")
     if body.flag("local") and is_element:

@@ -59,10 +59,12 @@ class Side:
     def work(self, clients: Sequence[Client], count: int, *, counts: bool = True) -> None:
         """Have all clients concurrently complete `count` tasks each. If `counts` is false, this is only a warm-up."""
         with ThreadPoolExecutor(len(clients)) as pool:
-            started, cpu_before = time.perf_counter(), self.server.cpu()
+            started = time.perf_counter()
+            cpu_before = self.server.cpu()
             futures = [pool.submit(_complete, client, count) for client in clients]
             durations = [duration for future in futures for duration in future.result()]
-            seconds, cpu = time.perf_counter() - started, self.server.cpu() - cpu_before
+            seconds = time.perf_counter() - started
+            cpu = self.server.cpu() - cpu_before
         if counts:
             self.seconds += seconds
             self.cpu += cpu / 1e6

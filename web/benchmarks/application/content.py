@@ -31,7 +31,8 @@ from workflows.plans.content.objects.values import Kind
 
 _SHOWN: Final = {"list": Kind.PROJECT, "project": Kind.ACTIVITY, "workspace": Kind.SECTION, "chapter": Kind.SECTION}
 """The pages that are opened in plans of both sizes, each with the kind of rows that its baseline reads."""
-_FEW, _MANY = "100", "1000"
+_FEW = "100"
+_MANY = "1000"
 
 
 class _Watch:
@@ -57,11 +58,9 @@ class _Watch:
                 yield self._run.row(f"content/{name}/cpu", product.median_cpu, baseline.median_cpu)
             if name.endswith(f"/{_MANY}"):
                 small_name = name.removesuffix(_MANY) + _FEW
-                small_product, small_baseline, ratio_name = (
-                    self.own[small_name],
-                    self.floor[small_name],
-                    f"content/{name}-to-{_FEW}",
-                )
+                small_product = self.own[small_name]
+                small_baseline = self.floor[small_name]
+                ratio_name = f"content/{name}-to-{_FEW}"
                 yield self._run.row(
                     ratio_name, product.median / small_product.median, baseline.median / small_baseline.median, "x"
                 )
@@ -73,8 +72,10 @@ def measure(run: Run) -> Iterator[Row]:
     usual, few, many, most, nation = run.size((150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20))
     content = partial(plans.objects, chapters=run.size(60, 1))
     with run.database() as url, ExitStack() as stack:
-        office = Office(engine := stack.enter_context(closing(open_engine(url))))
-        office.announce(last_year := office.plan(content(usual)))
+        engine = stack.enter_context(closing(open_engine(url)))
+        office = Office(engine)
+        last_year = office.plan(content(usual))
+        office.announce(last_year)
         office.nation([code for code in provinces() if code != plans.UNIT][: run.size(None, 2)], nation)
         plans_by_size = {_FEW: office.plan(content(few)), _MANY: office.plan(content(many))}
         edited_plan, largest = (
@@ -84,7 +85,8 @@ def measure(run: Run) -> Iterator[Row]:
         baseline = stack.enter_context(closing(ContentFloor(url)))
         logins = {role: office.people[ROLES[role]][0] for role in ("planner", "ministry")}
         browsers, clock = stack.enter_context(signed_in(run, url, logins))
-        timings, planner = _Watch(run, clock), Writer(browsers["planner"])
+        timings = _Watch(run, clock)
+        planner = Writer(browsers["planner"])
         _opening(run, timings, baseline, planner, plans_by_size)
         _saving(run, timings, baseline, planner, edited_plan)
         _saving_table(run, timings, baseline, planner, office.plan(content(usual)))
@@ -94,21 +96,21 @@ def measure(run: Run) -> Iterator[Row]:
         # Sealing runs in this process, so it does not use the server's CPU clock.
         timings.own["seal"] = Times()
         for _ in range(run.size(20, 1)):
-            unread, plan = office.plan(content(usual)), office.plan(later=5)
+            unread = office.plan(content(usual))
+            plan = office.plan(later=5)
             timings.take("carry-over", partial(planner.begin, plan), partial(baseline.copy, last_year, plan))
             office.revise(plan, usual)
             timings.take("seal", partial(office.seal, plan), partial(baseline.seal, plan))
             office.announce(unread)  # the same content, in a file that the server has not cached
-            page, baseline_action = (
-                f"/plans/{plan}/files/{office.file_of(plan)}/content",
-                partial(baseline.compare, last_year, plan),
-            )
+            page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
+            baseline_action = partial(baseline.compare, last_year, plan)
             timings.take("summary", partial(planner.open, f"{page}/summary", REVISED), baseline_action)
             office.revise(plan, usual, first=1)
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
             timings.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), baseline_action)
-            office.rewrite(plan, chapter := plans.uid(Kind.SECTION, 0))
+            chapter = plans.uid(Kind.SECTION, 0)
+            office.rewrite(plan, chapter)
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
             timings.take(
@@ -131,10 +133,8 @@ def _opening(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer,
     for iteration in range(run.size(16, 1)):
         for name, kind in _SHOWN.items():
             for size, plan in plans_by_size.items():
-                open_page, baseline_action = (
-                    partial(planner.open, _address(plan, name), "</html>"),
-                    partial(baseline.page, plan, kind),
-                )
+                open_page = partial(planner.open, _address(plan, name), "</html>")
+                baseline_action = partial(baseline.page, plan, kind)
                 if not iteration and not run.quick:  # Warm up: compile the templates and load the whole plan.
                     open_page()
                     continue
@@ -145,7 +145,8 @@ def _opening(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer,
 
 
 def _saving(run: Run, timings: _Watch, baseline: ContentFloor, planner: Writer, plan: str) -> None:
-    chapter, project = _address(plan, "chapter"), _address(plan, "project")
+    chapter = _address(plan, "chapter")
+    project = _address(plan, "project")
     chapter_baseline, project_baseline = (
         partial(baseline.save, plan, path.rpartition("/")[2]) for path in (chapter, project)
     )
@@ -184,9 +185,12 @@ def _typing(run: Run, timings: _Watch, baseline: ContentFloor, person: Writer, p
 
     Without a plan, search the projects of the whole country.
     """
-    name, path = (
-        ("similar-unit", f"/plans/{plan}/similar-projects") if plan else ("similar-nation", "/projects/similar")
-    )
+    if plan:
+        name = "similar-unit"
+        path = f"/plans/{plan}/similar-projects"
+    else:
+        name = "similar-nation"
+        path = "/projects/similar"
     for iteration in range(run.size(61, 2)):
         project_name = plans.name(person.dice)[: None if iteration % 2 else 30]
         if plan and iteration % 10 == 9:  # noqa: PLR2004
@@ -196,6 +200,7 @@ def _typing(run: Run, timings: _Watch, baseline: ContentFloor, person: Writer, p
 
 
 def _address(plan: str, page: str) -> str:
-    project, chapter = plans.uid(Kind.PROJECT, 0), plans.uid(Kind.SECTION, 0)
+    project = plans.uid(Kind.PROJECT, 0)
+    chapter = plans.uid(Kind.SECTION, 0)
     suffixes = {"list": "projects", "project": f"projects/{project}", "workspace": "content"}
     return f"/plans/{plan}/{suffixes.get(page, f'content/{chapter}')}"

@@ -76,7 +76,8 @@ def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
     """Measure the duplicate search from request to stored result. A quarter of the projects are the province's."""
     items = list(objects(run.size(2_000, 20), chapters=0))
     projects = [Sited.of(FRAME.unit, summary) for summary in summaries(orjson.loads(_file(items))["objects"])]
-    own_count, rotations = len(projects) // 4, count()
+    own_count = len(projects) // 4
+    rotations = count()
 
     def job() -> int:
         others = deque(projects[own_count:])
@@ -89,7 +90,8 @@ def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
 
 
 def _rows(run: Run, name: str, product: Act, baseline: Act | None, rounds: int) -> Iterator[Row]:
-    product_times, baseline_times = Times(clock=_with_children), Times(clock=_with_children)
+    product_times = Times(clock=_with_children)
+    baseline_times = Times(clock=_with_children)
     for _ in range(run.size(rounds, 1)):
         with run.profiled():
             product_times.take(product)

@@ -83,7 +83,8 @@ class Writer:
 
     def write_cells(self, path: str) -> list[Act]:
         """Edit different cells of the chapter's last table in two windows, and return both saves."""
-        base, saves = self.form(path), list[Act]()
+        base = self.form(path)
+        saves: list[Act] = []
         for column in (1, 2):
             blocks = orjson.loads(base["blocks"])
             self.dice.choice(blocks[-1]["table"]["rows"])["cells"][column]["blocks"][0]["runs"][0]["text"] += "0"

@@ -39,7 +39,9 @@ def measure(run: Run) -> Iterator[Row]:
         person, task = _open_task(url, rows, months)
         settle(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
-            browser, path, versions = browsers["planner"], f"/tasks/{task}", count()
+            browser = browsers["planner"]
+            path = f"/tasks/{task}"
+            versions = count()
             names = lxml.html.fromstring(text_of(browser.get(path))).xpath("//table[@class='figure-grid']//input/@name")
             if len(names) != rows * months:
                 raise NotServed(f"Expected {rows * months} cells, but the task has {len(names)}.")
@@ -49,7 +51,9 @@ def measure(run: Run) -> Iterator[Row]:
                 cells = {name: f"{1_000 + index + version:,}" for index, name in enumerate(names)}
                 return cells | {"v:source": "ทะเบียนของหน่วยงาน", "draft_version": str(version)}
 
-            saving, opening, sending = Times(), Times(), Times()
+            saving = Times()
+            opening = Times()
+            sending = Times()
             for _ in range(run.size(40, 1)):
                 saving.take(lambda: text_of(browser.post(f"{path}/draft", fields())))
                 opening.take(lambda: text_of(browser.get(path)))

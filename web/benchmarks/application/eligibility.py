@@ -31,7 +31,8 @@ def measure(run: Run) -> Iterator[Row]:
     """Compile the tables again for each pass, which bypasses the cache. No database is used."""
     if run.store.name != "sqlite":
         return
-    content, files = Content(_FRAME, _projects(run.size(2_000, 20))), definitions.bundle(ACTION_PLAN)
+    content = Content(_FRAME, _projects(run.size(2_000, 20)))
+    files = definitions.bundle(ACTION_PLAN)
     keys = definitions.TABLES[ACTION_PLAN]
     versions = [Tables(1, *(Table(key, files[f"{key}.dmn"]) for key in keys)) for _ in range(run.size(8, 2))]
     passes = (partial(checks_by, tables, content) for tables in versions)

@@ -17,7 +17,8 @@ from workflows.data.imports.reader import read_indicators
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.project_reader import read_projects
 
-_FEW, _MANY = 1_000, 10_000
+_FEW = 1_000
+_MANY = 10_000
 _YEARS: Final = range(2571, 2576)
 _DISTRICTS: Final = ("งาว", "เถิน", "แม่พริก", "แจ้ห่ม", "วังเหนือ")
 
@@ -55,7 +56,8 @@ def _read(run: Run, read: Callable[..., object], content: bytes) -> tuple[float,
 def _staff(count: int) -> Cells:
     yield "ลำดับ", "ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน", "อีเมล", "ตั้งแต่วันที่", "ถึงวันที่"
     for number in range(1, count + 1):
-        name, office = f"นางสาวสมมติ{number} ใจดี", f"สำนักงานเกษตรจังหวัด{number % 76}"
+        name = f"นางสาวสมมติ{number} ใจดี"
+        office = f"สำนักงานเกษตรจังหวัด{number % 76}"
         address = f"sommut.{number}@office.example"
         yield number, name, "นักวิชาการเกษตรชำนาญการ", office, address, "1 ต.ค. 2566", "30/9/2570"
 
@@ -63,7 +65,8 @@ def _staff(count: int) -> Cells:
 def _projects(count: int) -> Cells:
     yield "ลำดับ", "ชื่อโครงการ", "หน่วยดำเนินงาน", "อำเภอ", *(f"ปี {year} (บาท)" for year in _YEARS), "รวม (บาท)"
     for number in range(1, count + 1):
-        money, office = [100_000 + number * 10 + year for year in _YEARS], f"สำนักงานเกษตรจังหวัด{number % 76}"
+        money = [100_000 + number * 10 + year for year in _YEARS]
+        office = f"สำนักงานเกษตรจังหวัด{number % 76}"
         yield number, f"ก่อสร้างฝายน้ำล้นแห่งที่ {number}", office, _DISTRICTS[number % len(_DISTRICTS)], *money, sum(money)
     yield None, f"รวม {count} โครงการ"
 

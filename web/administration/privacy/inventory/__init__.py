@@ -14,6 +14,7 @@ from web.administration.privacy.inventory import (
     catalogue,
     changes,
     committees,
+    due_dates,
     engine,
     invitations,
     ledger,
@@ -28,7 +29,6 @@ from web.administration.privacy.inventory import (
     surveys,
     web,
 )
-from web.administration.privacy.inventory import due_dates as clocks
 from web.administration.privacy.table_descriptions import Way
 
 INVENTORY: Final = tuple(
@@ -37,7 +37,7 @@ INVENTORY: Final = tuple(
         organization,
         web,
         notifications,
-        clocks,
+        due_dates,
         plans,
         opinions,
         invitations,
