@@ -75,7 +75,7 @@ _ROOT: Final = Path(web.__file__).parents[1]
 
 
 def has_scenarios() -> bool:
-    """Tell whether this is a source checkout, which can run the scenarios."""
+    """Return whether this is a source checkout, which can run the scenarios."""
     return (_PACKAGE / "scenarios").is_dir()
 
 

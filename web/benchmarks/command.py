@@ -1,4 +1,4 @@
-"""`saanphaen bench`: how fast the product is here, beside the same rows written by bare SQL in the same run."""
+"""The `saanphaen bench` command, which measures the product against baselines on this machine."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def command(
     unknown = [name for name in names if name not in available]
     if unknown:
         raise click.BadParameter(f"{', '.join(unknown)}: expected one of {', '.join(available)}", param_hint="NAME")
-    wish = Wish(
+    options = Wish(
         names=list(dict.fromkeys(names)) or list(available),
         stores=stores or STORES,
         postgres=postgres,
@@ -84,7 +84,7 @@ def command(
         profile=profile,
     )
     try:
-        rows, bench = _measure(wish)
+        rows, bench = _measure(options)
     except (NoServer, NotServed, subprocess.CalledProcessError) as error:
         raise click.ClickException(str(error)) from error
     if as_json:
@@ -97,30 +97,30 @@ def command(
         ctx.exit(1)
 
 
-def _measure(wish: Wish) -> tuple[list[Row], Bench]:
+def _measure(options: Wish) -> tuple[list[Row], Bench]:
     from web.benchmarks.runner import Bench
 
-    with _tidy_when_ended(), Bench(wish) as bench:
+    with _tidy_when_ended(), Bench(options) as bench:
         if not bench.stores:
             raise click.ClickException("Expected PostgreSQL on this machine or by --postgres URL, but there is none.")
         if bench.lacks_postgres:
             click.echo(_NO_POSTGRES, err=True)
-        with steps(bench.steps) as tell:
-            return list(bench.rows(tell)), bench
+        with steps(bench.steps) as report_progress:
+            return list(bench.rows(report_progress)), bench
 
 
 @contextmanager
 def _tidy_when_ended() -> Iterator[None]:
-    """Let SIGTERM, too, take servers and databases away before the process ends."""
+    """Turn SIGTERM into `SystemExit`, so that temporary servers and databases are removed."""
 
-    def end(number: int, _frame: FrameType | None) -> None:
+    def exit_on_signal(number: int, _frame: FrameType | None) -> None:
         raise SystemExit(128 + number)
 
-    before = signal.signal(signal.SIGTERM, end)
+    previous_handler = signal.signal(signal.SIGTERM, exit_on_signal)
     try:
         yield
     finally:
-        signal.signal(signal.SIGTERM, before)
+        signal.signal(signal.SIGTERM, previous_handler)
 
 
 _NO_SCENARIOS: Final = "An installed package has no scenarios. Run `make bench` in a checkout of the source."
@@ -129,16 +129,16 @@ _NO_POSTGRES: Final = (
 )
 
 
-def _list(measures: dict[str, str], *, as_json: bool) -> None:
+def _list(benchmarks: dict[str, str], *, as_json: bool) -> None:
     if as_json:
-        say_json([{"name": name, "measures": words} for name, words in measures.items()])
+        say_json([{"name": name, "measures": description} for name, description in benchmarks.items()])
     else:
-        table("", ("name", "measures"), measures.items())
+        table("", ("name", "measures"), benchmarks.items())
 
 
 def _write(rows: Sequence[Row], bench: Bench, *, quick: bool) -> None:
-    heads = ("name", "store", "value", "unit", "floor", "ratio", "of the bar", "must", "goal", "reached")
-    lines = [
+    headings = ("name", "store", "value", "unit", "floor", "ratio", "of the bar", "must", "goal", "reached")
+    table_rows = [
         (
             row.name,
             row.store,
@@ -152,7 +152,7 @@ def _write(rows: Sequence[Row], bench: Bench, *, quick: bool) -> None:
         )
         for row in rows
     ]
-    table("", heads, lines, right=("value", "floor", "ratio", "must", "goal"))
+    table("", headings, table_rows, right=("value", "floor", "ratio", "must", "goal"))
     say("floor: the same rows by bare SQL, equally durable, in the same run; ratio: value to floor.")
     say("of the bar: how much of what must be reached is used up; a full line stands exactly at it.")
     for note in bench.notes:
@@ -170,21 +170,22 @@ def _write(rows: Sequence[Row], bench: Bench, *, quick: bool) -> None:
 def _bars(row: Row) -> tuple[str, str]:
     from web.benchmarks.rows import bar_of
 
-    bar = bar_of(row)
-    if bar is None:
+    target = bar_of(row)
+    if target is None:
         return "", ""
-    sign, unit = ("≥" if bar.higher_is_better else "≤"), ("x" if bar.of_ratio else "")
-    return f"{sign} {_number(bar.must)}{unit}", f"{sign} {_number(bar.goal)}{unit}"
+    comparison, unit = ("≥" if target.higher_is_better else "≤"), ("x" if target.of_ratio else "")
+    return f"{comparison} {_number(target.must)}{unit}", f"{comparison} {_number(target.goal)}{unit}"
 
 
 def _drawing(row: Row) -> str:
+    """Draw a bar that is full when the result is exactly at its required target."""
     from web.benchmarks.rows import bar_of
 
-    bar = bar_of(row)
-    measured = bar.measured(row) if bar is not None else None
-    if bar is None or measured is None:
+    target = bar_of(row)
+    measured = target.measured(row) if target is not None else None
+    if target is None or measured is None:
         return ""
-    share = bar.share(measured)
+    share = target.share(measured)
     if share > 1:
         return "█" * _CELLS + "▶"
     filled = max(1, round(share * _CELLS))
@@ -194,9 +195,9 @@ def _drawing(row: Row) -> str:
 def _verdict(row: Row) -> str:
     from web.benchmarks.rows import bar_of
 
-    bar = bar_of(row)
-    measured = bar.measured(row) if bar is not None else None
-    return "" if bar is None or measured is None else _WORDS[bar.reached(measured)]
+    target = bar_of(row)
+    measured = target.measured(row) if target is not None else None
+    return "" if target is None or measured is None else _WORDS[target.reached(measured)]
 
 
 def _number(value: float | None) -> str:
@@ -204,4 +205,5 @@ def _number(value: float | None) -> str:
         return ""
     if value and abs(value) < 1:
         return f"{value:.3f}"
-    return f"{value:,.2f}" if abs(value) < 100 else f"{value:,.0f}"  # noqa: PLR2004 - three digits that count
+    # at least three significant digits
+    return f"{value:,.2f}" if abs(value) < 100 else f"{value:,.0f}"  # noqa: PLR2004

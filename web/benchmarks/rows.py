@@ -1,4 +1,4 @@
-"""A line of the result, and the bars of the project: what must be reached and what is the goal."""
+"""Benchmark results, and the performance targets with which they are compared."""
 
 from __future__ import annotations
 
@@ -8,7 +8,10 @@ from typing import Final
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One figure of the product on one store, with that of the floor in the same run; ratio is value to floor."""
+    """One measured value on one kind of database.
+
+    `floor` is the baseline's value in the same run, and `ratio` is `value` divided by `floor`.
+    """
 
     name: str
     store: str
@@ -18,13 +21,16 @@ class Row:
     ratio: float | None = None
 
     def as_json(self) -> dict[str, object]:
-        """Return the six fields, figures to four digits that count."""
+        """Return all fields, with numbers rounded to four significant digits."""
         return {name: _rounded(value) if isinstance(value, float) else value for name, value in asdict(self).items()}
 
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """What a figure must reach and what is the goal; of the ratio to the floor, else of the value itself."""
+    """A performance target with a required level (`must`) and a desired level (`goal`).
+
+    The levels apply to the ratio to the baseline if `of_ratio` is set, and otherwise to the measured value.
+    """
 
     must: float
     goal: float
@@ -32,25 +38,25 @@ class Bar:
     higher_is_better: bool = False
 
     def measured(self, row: Row) -> float | None:
-        """Return the number that the bar is about."""
+        """Return the ratio or the value, whichever this target applies to."""
         return row.ratio if self.of_ratio else row.value
 
     def reached(self, number: float) -> str:
-        """Return `goal`, `must` or `short`."""
-        for word, limit in (("goal", self.goal), ("must", self.must)):
+        """Return the best level that the number meets, `goal` or `must`, or `short` if it meets neither."""
+        for level, limit in (("goal", self.goal), ("must", self.must)):
             if number >= limit if self.higher_is_better else number <= limit:
-                return word
+                return level
         return "short"
 
     def share(self, number: float) -> float:
-        """Return how much of what may be used is used: 1 stands exactly at what must be reached."""
+        """Return the number relative to the required level. A result above 1 misses the target."""
         if self.higher_is_better:
             return self.must / number if number else float("inf")
         return number / self.must if self.must else float("inf") if number else 0
 
 
 def bar_of(row: Row) -> Bar | None:
-    """Return the bar of a row, None where there is none: the figure is told all the same."""
+    """Return the target for a measurement, or None if it is reported without one."""
     if row.name.endswith(("/cpu", "/quiet")):
         return None
     family = row.name.partition("/")[0] + "/*"
@@ -96,6 +102,7 @@ _SCENARIO_TARGETS: Final = {
 }
 """The upper limits of the scenarios' rows, in each row's own unit."""
 
+# Keyed by measurement and database. An empty database name applies to both, and `name/*` covers a whole benchmark.
 _BARS: Final = {
     ("multi-instance", "sqlite"): Bar(8, 3),
     ("multi-instance", "postgresql"): Bar(4, 2),
@@ -128,11 +135,11 @@ _BARS: Final = {
     ("data-grid/save", ""): Bar(200, 100, of_ratio=False),
     ("opinions", ""): Bar(200, 100, of_ratio=False),
     ("opinions/list", ""): Bar(200, 100, of_ratio=False),
-    **{(f"opinions/page/{one}", ""): Bar(200, 100, of_ratio=False) for one in ("sort", "copies", "release", "held")},
+    **{(f"opinions/page/{page}", ""): Bar(200, 100, of_ratio=False) for page in ("sort", "copies", "release", "held")},
     ("opinions/report", ""): Bar(200, 100, of_ratio=False),
     ("opinions/answer", ""): Bar(1_000, 300, of_ratio=False),
     ("opinions/state", ""): Bar(1.05, 1.02),
-    ("opinions/day", ""): Bar(420, 300, of_ratio=False),  # an act a minute, for seven hours
+    ("opinions/day", ""): Bar(420, 300, of_ratio=False),  # one action a minute for seven hours
     ("opinions/gate", ""): Bar(0, 0, of_ratio=False),
     ("opinions/gate/miscounted", ""): Bar(0, 0, of_ratio=False),
     ("content", ""): Bar(100, 50, of_ratio=False),

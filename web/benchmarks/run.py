@@ -1,4 +1,4 @@
-"""One run of the bench: what each measure gets, and the profile of the product's side where it is asked for."""
+"""The context that each benchmark receives, and optional profiling of the product's code."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ T = TypeVar("T")
 
 @dataclass(slots=True)
 class Run:
-    """What a measure works with: a store, the size, and somebody to tell how far it has come."""
+    """The context of one benchmark: its kind of database, data size, progress callback and profiler."""
 
     store: Store
     quick: bool = False
-    tell: Callable[[str], None] = lambda _words: None
+    tell: Callable[[str], None] = lambda _message: None
     profile: cProfile.Profile | None = None
     notes: list[str] = field(default_factory=list)
 
@@ -34,7 +34,7 @@ class Run:
 
     @contextmanager
     def database(self, *, empty: bool = False) -> Iterator[str]:
-        """Make a database that is gone afterwards."""
+        """Create a temporary database and yield its URL."""
         url = self.store.database(empty=empty)
         try:
             yield url
@@ -42,11 +42,11 @@ class Run:
             self.store.drop(url)
 
     def profiled(self) -> AbstractContextManager[object]:
-        """Note where the time goes, when a profile is asked for."""
+        """Return a context manager that profiles its block if profiling is enabled."""
         return _profiling(self.profile)
 
     def row(self, name: str, value: float, floor: float | None = None, unit: str = "ms") -> Row:
-        """Return a row of this store."""
+        """Return a measurement for this run's kind of database."""
         ratio = value / floor if floor else None
         return Row(name, self.store.name, value, unit, floor, ratio)
 
@@ -64,7 +64,7 @@ def _profiling(profile: cProfile.Profile | None) -> Iterator[None]:
 
 
 def told(profile: cProfile.Profile) -> str:
-    """Return the functions that took the most time by themselves."""
+    """Return a table of the functions that took the most time, excluding their callees."""
     profile.create_stats()
     if not profile.stats:
         return "Nothing: the work is done by processes of its own.\n"

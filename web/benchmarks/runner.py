@@ -22,7 +22,7 @@ STORES: Final = ("sqlite", "postgresql")
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What is asked for."""
+    """The benchmarks, databases and options that the user chose."""
 
     names: Sequence[str]
     stores: Sequence[str] = STORES
@@ -32,7 +32,7 @@ class Wish:
 
 
 class Bench:
-    """One run: the stores that there are, opened; then the measures one by one."""
+    """A context manager that opens the available databases and runs the benchmarks on them."""
 
     def __init__(self, wish: Wish) -> None:
         self._wish = wish
@@ -42,20 +42,20 @@ class Bench:
         self.notes: list[str] = []
 
     def __enter__(self) -> Self:
-        with ExitStack() as opened:
+        with ExitStack() as stack:
             if "sqlite" in self._wish.stores:
-                self.stores.append(opened.enter_context(sqlite_store()))
+                self.stores.append(stack.enter_context(sqlite_store()))
             if "postgresql" in self._wish.stores:
-                server = opened.enter_context(postgres_store(self._wish.postgres))
+                server = stack.enter_context(postgres_store(self._wish.postgres))
                 if server is not None:
                     self.stores.append(server)
-            # A line of the log for each run would be measured too.
-            told_by = logging.getLogger("engine")
-            opened.callback(told_by.setLevel, told_by.level)
-            told_by.setLevel(logging.ERROR)
-            opened.callback(structlog.configure, wrapper_class=structlog.get_config()["wrapper_class"])
+            # Logging for each instance would be included in the measured time.
+            engine_logger = logging.getLogger("engine")
+            stack.callback(engine_logger.setLevel, engine_logger.level)
+            engine_logger.setLevel(logging.ERROR)
+            stack.callback(structlog.configure, wrapper_class=structlog.get_config()["wrapper_class"])
             structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
-            self._open = opened.pop_all()
+            self._open = stack.pop_all()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -63,23 +63,23 @@ class Bench:
 
     @property
     def lacks_postgres(self) -> bool:
-        """Tell whether PostgreSQL was asked for and this machine has none."""
+        """Whether PostgreSQL was requested but is not available."""
         return "postgresql" in self._wish.stores and all(store.name != "postgresql" for store in self.stores)
 
     @property
     def steps(self) -> int:
-        """How many measures on stores there are."""
+        """The number of combinations of benchmark and database."""
         return len(self._wish.names) * len(self.stores)
 
     def rows(self, tell: Callable[[str], None]) -> Iterator[Row]:
-        """Measure; `tell` hears which measure on which store begins."""
+        """Run the benchmarks and yield their results, calling `report_progress` before each starts."""
         for name in self._wish.names:
             measure = load(name)
             for store in self.stores:
                 tell(f"{name} · {store.name}")
                 profile = cProfile.Profile() if self._wish.profile else None
                 run = Run(store, quick=self._wish.quick, profile=profile)
-                os.sync()  # what servers and data of others still owe the disk is no cost of this one's commits
+                os.sync()  # flushes earlier writes, which would otherwise slow this benchmark's commits
                 yield from measure(run)
                 self.notes += [note for note in run.notes if note not in self.notes]
                 if profile is not None:

@@ -1,4 +1,4 @@
-"""A server in processes of its own, as an installation has it, on a loopback port; and a browser that speaks to it."""
+"""Starts a web server in separate processes on a loopback port, and provides an HTTP client for it."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ HOST: Final = "127.0.0.1"
 _PATIENCE: Final = 60.0
 _GOODBYE: Final = 35.0
 _BACKLOG: Final = 64
-SECRET: Final = "k" * 48  # of a database that is thrown away
+SECRET: Final = "k" * 48  # for a temporary database
 _BOUNDARY: Final = "saanphaen-bench"
 _AS_FORM: Final = {"Content-Type": "application/x-www-form-urlencoded"}
 _AS_SCRIPT: Final = {"Content-Type": f"multipart/form-data; boundary={_BOUNDARY}", "Accept": "application/json"}
@@ -39,7 +39,7 @@ _TOKEN: Final = re.compile(r'name="csrf-token" content="([^"]*)"')
 
 
 Sent = tuple[int, bytes, str, list[str]]
-"""Status, content, where to go, cookies."""
+"""The status, the body, the Location header and the Set-Cookie headers."""
 
 
 class NotServed(Exception):
@@ -48,22 +48,22 @@ class NotServed(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A server that answers: its port, and its processes."""
+    """The port and process IDs of a running server."""
 
     port: int
     pids: tuple[int, ...]
 
     def cpu(self) -> int:
-        """Return the nanoseconds of processor time that its processes have used."""
+        """Return the nanoseconds of CPU time that the server's processes have used."""
         return sum(_cpu_of(pid) for pid in self.pids)
 
 
 def _cpu_of(pid: int) -> int:
     try:
-        return time.clock_gettime_ns((~pid << 3) | 2)  # on Linux the clock of another process: clock_getcpuclockid(3)
+        return time.clock_gettime_ns((~pid << 3) | 2)  # Linux's CPU clock ID; see clock_getcpuclockid(3)
     except OSError:
-        used = psutil.Process(pid).cpu_times()
-        return int((used.user + used.system) * 1e9)
+        cpu_times = psutil.Process(pid).cpu_times()
+        return int((cpu_times.user + cpu_times.system) * 1e9)
 
 
 @contextmanager
@@ -83,21 +83,23 @@ def product(url: str, *, processes: int, threads: int = 8, proxies: int = 0) -> 
 
 
 @contextmanager
-def serving(module: Sequence[str], settings: Mapping[str, str], asks: str, *, processes: int) -> Iterator[Server]:
-    """Run one of our modules, which takes over a listening socket by `--socket`, and wait until it answers."""
+def serving(
+    module: Sequence[str], settings: Mapping[str, str], health_path: str, *, processes: int
+) -> Iterator[Server]:
+    """Run a module that accepts a listening socket through `--socket`, and wait until it responds."""
     with socket.socket() as listener:
         listener.bind((HOST, 0))
         listener.listen(_BACKLOG)
-        number, port = listener.fileno(), int(listener.getsockname()[1])
+        socket_fd, port = listener.fileno(), int(listener.getsockname()[1])
         process = subprocess.Popen(  # noqa: S603 - our own command
-            [sys.executable, "-m", *module, "--socket", str(number)],
-            stdin=subprocess.PIPE,  # closes when this process ends, however that is: then the server ends too
-            stdout=subprocess.DEVNULL,  # ours is for the figures; the product logs to standard error
+            [sys.executable, "-m", *module, "--socket", str(socket_fd)],
+            stdin=subprocess.PIPE,  # closes whenever this process exits, which stops the server
+            stdout=subprocess.DEVNULL,  # standard output is for results; the product logs to standard error
             env=without_installation(os.environ) | dict(settings),
-            pass_fds=(number,),
+            pass_fds=(socket_fd,),
         )
     try:
-        _wait(process, port, asks)
+        _wait(process, port, health_path)
         yield Server(port, _workers(process, processes))
     finally:
         process.terminate()
@@ -111,7 +113,7 @@ def serving(module: Sequence[str], settings: Mapping[str, str], asks: str, *, pr
 
 
 def _workers(process: subprocess.Popen[bytes], expected: int) -> tuple[int, ...]:
-    """Return the processes that answer; all of them are there before anything is measured."""
+    """Wait until all web processes have started, and return their IDs."""
     deadline = time.monotonic() + _PATIENCE
     while True:
         children = psutil.Process(process.pid).children()
@@ -122,14 +124,14 @@ def _workers(process: subprocess.Popen[bytes], expected: int) -> tuple[int, ...]
         time.sleep(0.1)
 
 
-def _wait(process: subprocess.Popen[bytes], port: int, asks: str) -> None:
+def _wait(process: subprocess.Popen[bytes], port: int, health_path: str) -> None:
     deadline = time.monotonic() + _PATIENCE
     while time.monotonic() < deadline:
         if process.poll() is not None:
             raise NotServed(f"Expected a server that goes on, but it ended with status {process.returncode}.")
         try:
             with closing(Browser(port)) as browser:
-                if browser.get(asks).status == HTTPStatus.OK:
+                if browser.get(health_path).status == HTTPStatus.OK:
                     return
         except (OSError, http.client.HTTPException):
             time.sleep(0.1)
@@ -138,7 +140,7 @@ def _wait(process: subprocess.Popen[bytes], port: int, asks: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What the server said."""
+    """A response's status, decoded body and Location header."""
 
     status: int
     text: str
@@ -147,24 +149,24 @@ class Answer:
 
 @dataclass(slots=True)
 class Browser:
-    """One connection that is kept, with its cookies."""
+    """An HTTP client with one persistent connection and its cookies."""
 
     port: int
     cookies: dict[str, str] = field(default_factory=dict)
-    token: str = ""  # of forms
-    headers: Mapping[str, str] = field(default_factory=dict)  # of every request
+    token: str = ""  # the CSRF token for forms
+    headers: Mapping[str, str] = field(default_factory=dict)  # sent with every request
     _connection: http.client.HTTPConnection | None = None
 
     def get(self, path: str) -> Answer:
-        """Ask for a page."""
+        """Request a page."""
         return self._ask("GET", path, None, {})
 
     def post(self, path: str, fields: Mapping[str, Sequence[str]]) -> Answer:
-        """Send a form; the token of the last page goes along."""
+        """Submit a form with the most recently read CSRF token."""
         return self._ask("POST", path, urlencode({"csrf_token": self.token, **fields}, doseq=True).encode(), _AS_FORM)
 
     def post_by_script(self, path: str, fields: Mapping[str, str]) -> Answer:
-        """Send a form as the script of a page does: in parts, and for an answer in JSON."""
+        """Submit a form as a page's script does, as multipart data and accepting JSON."""
         head = f"--{_BOUNDARY}\r\nContent-Disposition: form-data; name="
         parts = "".join(f'{head}"{name}"\r\n\r\n{text}\r\n' for name, text in fields.items())
         return self._ask(
@@ -172,47 +174,47 @@ class Browser:
         )
 
     def sign_in(self, login: str, password: str) -> None:
-        """Sign in as a person does.
+        """Open the sign-in page and submit the credentials.
 
         Raises:
-            NotServed: It was refused.
+            NotServed: The sign-in failed.
         """
         self.read_token("/sign-in")
         self.enter(login, password)
 
     def enter(self, login: str, password: str) -> None:
-        """Send the form of signing in, which has been opened, and open the first page.
+        """Submit the sign-in form, whose token must already have been read, and open the first page.
 
         Raises:
-            NotServed: It was refused.
+            NotServed: The sign-in failed.
         """
-        answer = self.post("/sign-in", {"login": login, "password": password})
-        if answer.status != HTTPStatus.SEE_OTHER:
-            raise NotServed(f"Expected {login!r} to be signed in, but the answer was {answer.status}.")
+        response = self.post("/sign-in", {"login": login, "password": password})
+        if response.status != HTTPStatus.SEE_OTHER:
+            raise NotServed(f"Expected {login!r} to be signed in, but the answer was {response.status}.")
         self.read_token("/")
 
     def read_token(self, path: str) -> None:
-        """Take the token for forms from a page."""
-        answer = self.get(path)
-        while answer.status in (HTTPStatus.FOUND, HTTPStatus.SEE_OTHER):
-            answer = self.get(answer.location)
-        found = _TOKEN.search(answer.text)
-        if found is None:
-            raise NotServed(f"Expected a page with a form's token at {path}, but the answer was {answer.status}.")
-        self.token = found[1]
+        """Read and store the CSRF token of a page, following redirects."""
+        response = self.get(path)
+        while response.status in (HTTPStatus.FOUND, HTTPStatus.SEE_OTHER):
+            response = self.get(response.location)
+        match = _TOKEN.search(response.text)
+        if match is None:
+            raise NotServed(f"Expected a page with a form's token at {path}, but the answer was {response.status}.")
+        self.token = match[1]
 
     def close(self) -> None:
-        """End the connection."""
+        """Close the connection."""
         if self._connection is not None:
             self._connection.close()
             self._connection = None
 
-    def _ask(self, method: str, path: str, body: bytes | None, more: Mapping[str, str]) -> Answer:
+    def _ask(self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]) -> Answer:
         for attempt in (1, 2):
             try:
-                return self._once(method, path, body, more)
+                return self._once(method, path, body, extra_headers)
             except (http.client.RemoteDisconnected, ConnectionResetError, BrokenPipeError):
-                # The server ends connections that were idle for some seconds; nothing was done on this one.
+                # The server closes idle connections. It has not processed this request, so a retry is safe.
                 self.close()
                 if attempt == 2:  # noqa: PLR2004
                     raise
@@ -222,35 +224,42 @@ class Browser:
         if self._connection is None:
             self._connection = http.client.HTTPConnection(HOST, self.port, timeout=60)
         self._connection.request(method, path, body, headers)
-        answer = self._connection.getresponse()
-        content = answer.read()
-        return answer.status, content, answer.headers.get("Location", ""), answer.msg.get_all("Set-Cookie") or []
+        response = self._connection.getresponse()
+        content = response.read()
+        return response.status, content, response.headers.get("Location", ""), response.msg.get_all("Set-Cookie") or []
 
-    def _once(self, method: str, path: str, body: bytes | None, more: Mapping[str, str]) -> Answer:
+    def _once(self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]) -> Answer:
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
-        status, content, location, cookies = self._send(method, path, body, {**self.headers, **headers, **more})
-        for given in cookies:
-            for name, morsel in SimpleCookie(given).items():
+        status, content, location, cookies = self._send(
+            method, path, body, {**self.headers, **headers, **extra_headers}
+        )
+        for cookie_header in cookies:
+            for name, morsel in SimpleCookie(cookie_header).items():
                 self.cookies[name] = morsel.value
         return Answer(status, content.decode("utf-8", "replace"), location)
 
 
 @dataclass(slots=True)
 class InProcess(Browser):
-    """A browser whose server is this very process, so that a profile sees what the pages do."""
+    """A browser that calls the application in this process, so that the profiler sees the views."""
 
     client: Client | None = None
 
     @override
     def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> Sent:
         assert self.client is not None
-        answer = self.client.open(path, method=method, data=body, headers=dict(headers))
-        return answer.status_code, answer.data, answer.headers.get("Location", ""), answer.headers.getlist("Set-Cookie")
+        response = self.client.open(path, method=method, data=body, headers=dict(headers))
+        return (
+            response.status_code,
+            response.data,
+            response.headers.get("Location", ""),
+            response.headers.getlist("Set-Cookie"),
+        )
 
 
 @contextmanager
 def in_this_process(url: str) -> Iterator[Client]:
-    """Make the application on a database, to be asked without a server."""
+    """Create the application on a database, and yield a test client for it."""
     from web import create_app
     from web.core.config.settings import Settings
     from web.core.display.people_directory import OrganizationDirectory

@@ -1,4 +1,4 @@
-"""The stores that are measured: fresh databases on SQLite and PostgreSQL, and what their durability is."""
+"""Creates the benchmarks' SQLite and PostgreSQL databases, and describes their durability settings."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ class NoServer(Exception):
 
 
 class Store(Protocol):
-    """A kind of database."""
+    """Creates and removes databases of one kind."""
 
     name: str
     durability: str
-    kept: dict[str, object]  # what one measure of a run leaves to the next
+    kept: dict[str, object]  # data that one benchmark caches for later ones
 
     def database(self, *, empty: bool = False) -> str:
-        """Make a database, with the product's tables unless it shall be empty, and return its url."""
+        """Create a database and return its URL. It has the product's tables unless `empty` is set."""
         ...
 
     def drop(self, url: str) -> None:
-        """Remove a database that was made."""
+        """Remove a database that this store created."""
         ...
 
 
 class SqliteStore:
-    """Files in a folder of their own."""
+    """Creates SQLite databases in one folder."""
 
     name = "sqlite"
 
@@ -51,14 +51,14 @@ class SqliteStore:
         self.durability = _sqlite_durability(f"sqlite:///{folder / 'probe.db'}")
 
     def database(self, *, empty: bool = False) -> str:
-        """Make a file and return its url."""
+        """Create a database file and return its URL."""
         path = self._folder / f"bench-{next(self._numbers)}.db"
         if not empty:
             shutil.copyfile(self._made_template(), path)
         return f"sqlite:///{path}"
 
     def drop(self, url: str) -> None:
-        """Remove the file with what stands beside it."""
+        """Remove the database file and its WAL and shared-memory files."""
         path = Path(url.removeprefix("sqlite:///"))
         for suffix in ("", "-wal", "-shm"):
             path.with_name(path.name + suffix).unlink(missing_ok=True)
@@ -74,7 +74,7 @@ class SqliteStore:
 
 
 class PostgresStore:
-    """Databases on a server."""
+    """Creates databases on one PostgreSQL server."""
 
     name = "postgresql"
 
@@ -84,7 +84,7 @@ class PostgresStore:
         self.durability = _postgres_durability(server.admin_url)
 
     def database(self, *, empty: bool = False) -> str:
-        """Make a database and return its url."""
+        """Create a database and return its URL."""
         return self._server.create_empty() if empty else self._server.create()
 
     def drop(self, url: str) -> None:
@@ -94,16 +94,16 @@ class PostgresStore:
 
 @contextmanager
 def sqlite_store() -> Iterator[SqliteStore]:
-    """Open a folder for files; all of it is removed afterwards."""
+    """Yield a store in a temporary folder, which is removed afterwards."""
     with tempfile.TemporaryDirectory(prefix="saanphaen-bench-") as folder:
         yield SqliteStore(Path(folder))
 
 
 @contextmanager
 def postgres_store(url: str | None) -> Iterator[PostgresStore | None]:
-    """Open a server: the given one, else a throw-away one; None where this machine has no PostgreSQL.
+    """Yield a store on the given server or a temporary one, or None if PostgreSQL is not installed.
 
-    On a server that is given, databases of our own are made and removed; what is there stays as it is.
+    On a given server, the store creates and removes its own databases and does not touch existing ones.
     """
     if url is not None:
         if make_url(url).get_backend_name() != "postgresql":
@@ -115,7 +115,7 @@ def postgres_store(url: str | None) -> Iterator[PostgresStore | None]:
     if binaries is None:
         yield None
         return
-    with throw_away_server(binaries, _MEMORY) as own, _prepared(own) as store:
+    with throw_away_server(binaries, _MEMORY) as temporary_url, _prepared(temporary_url) as store:
         yield store
 
 
@@ -127,8 +127,8 @@ def _prepared(url: str) -> Iterator[PostgresStore]:
     try:
         server.prepare()
     except Error as error:
-        first = next(iter(str(error).splitlines()), "it does not say why")
-        raise NoServer(f"Expected a PostgreSQL on which databases may be made, but: {first}") from error
+        reason = next(iter(str(error).splitlines()), "it does not say why")
+        raise NoServer(f"Expected a PostgreSQL on which databases may be made, but: {reason}") from error
     try:
         yield PostgresStore(server)
     finally:
@@ -144,19 +144,19 @@ def _sqlite_durability(url: str) -> str:
             synchronous = connection.scalar(text("PRAGMA synchronous"))
     finally:
         engine.dispose()
-    words = {0: "OFF", 1: "NORMAL", 2: "FULL", 3: "EXTRA"}
-    return f"SQLite {version}: journal_mode={mode}, synchronous={words.get(int(synchronous), synchronous)}"
+    level_names = {0: "OFF", 1: "NORMAL", 2: "FULL", 3: "EXTRA"}
+    return f"SQLite {version}: journal_mode={mode}, synchronous={level_names.get(int(synchronous), synchronous)}"
 
 
 def _postgres_durability(url: str) -> str:
     engine = open_database(url)
     try:
         with engine.connect() as connection:
-            shown = {
+            settings = {
                 name: connection.scalar(text(f"SHOW {name}"))  # fixed names
                 for name in ("server_version", "fsync", "synchronous_commit", "full_page_writes", "shared_buffers")
             }
     finally:
         engine.dispose()
-    version = str(shown.pop("server_version")).split()[0]
-    return f"PostgreSQL {version}: " + ", ".join(f"{name}={value}" for name, value in shown.items())
+    version = str(settings.pop("server_version")).split()[0]
+    return f"PostgreSQL {version}: " + ", ".join(f"{name}={value}" for name, value in settings.items())

@@ -1,4 +1,4 @@
-"""A throw-away PostgreSQL: started once, one cheap database for each asker."""
+"""Starts a temporary PostgreSQL server, and creates databases on it cheaply from a template."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _names = count()
 
 
 class Postgres:
-    """A running server, and the databases that are made on it; those that were there already are never touched."""
+    """Creates and removes databases on a running server, without touching those that already exist."""
 
     def __init__(self, admin_url: str, *, prefix: str = "test") -> None:
         self.admin_url = admin_url
@@ -34,7 +34,7 @@ class Postgres:
         self._made: list[str] = []
 
     def prepare(self) -> str:
-        """Make the template, an empty database with all tables; return its url."""
+        """Create the template database, which has all tables, and return its URL."""
         self._run(f'CREATE DATABASE "{self._template}"')
         engine = open_database(self.url(self._template))
         upgrade(engine)
@@ -42,11 +42,11 @@ class Postgres:
         return self.url(self._template)
 
     def create(self) -> str:
-        """Make a database with all tables and return its url; there must be a template."""
+        """Create a database with all tables and return its URL. Call `prepare` first."""
         return self._create(self._template)
 
     def create_empty(self) -> str:
-        """Make a database without tables and return its url."""
+        """Create a database without tables and return its URL."""
         return self._create("template0")
 
     def copy(self, url: str) -> str:
@@ -54,13 +54,13 @@ class Postgres:
         return self._create(str(make_url(url).database))
 
     def drop(self, url: str) -> None:
-        """Remove a database, whoever is connected."""
+        """Remove a database, even if it has open connections."""
         name = make_url(url).database
         self._run(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
         self._made.remove(str(name))
 
     def close(self) -> None:
-        """Remove what was made."""
+        """Remove the template and every database that this object created."""
         for name in [*self._made, self._template]:
             self._run(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
         self._made.clear()
@@ -84,16 +84,21 @@ class Postgres:
 
 
 def find_binaries() -> Path | None:
-    """Find the newest server on this machine."""
-    found = [path for place in _PLACES for path in Path("/").glob(place.lstrip("/")) if (path / "initdb").exists()]
+    """Return the folder with the newest PostgreSQL binaries on this machine, if there is one."""
+    folders = [
+        path for pattern in _PLACES for path in Path("/").glob(pattern.lstrip("/")) if (path / "initdb").exists()
+    ]
     if on_path := shutil.which("initdb"):
-        found.append(Path(on_path).resolve().parent)
-    return max(found, default=None)
+        folders.append(Path(on_path).resolve().parent)
+    return max(folders, default=None)
 
 
 @contextmanager
 def throw_away_server(binaries: Path, settings: Mapping[str, str] | None = None) -> Iterator[str]:
-    """Start a durable server of its own (unless `settings` say otherwise) and yield the url of its `postgres`."""
+    """Start a temporary server and yield the URL of its `postgres` database.
+
+    Commits are durable unless `settings` turns that off.
+    """
     home = Path(tempfile.mkdtemp(prefix="saanphaen-pg-"))
     data = home / "data"
     as_owner: list[str] = []
@@ -107,7 +112,7 @@ def throw_away_server(binaries: Path, settings: Mapping[str, str] | None = None)
             [*as_owner, *command], check=True, capture_output=True, cwd=home, env={**os.environ, "LC_ALL": "C.UTF-8"}
         )
 
-    given = {
+    server_settings = {
         "listen_addresses": "127.0.0.1",
         "port": str(port),
         "unix_socket_directories": str(home),
@@ -115,11 +120,21 @@ def throw_away_server(binaries: Path, settings: Mapping[str, str] | None = None)
         "shared_buffers": "64MB",
         **(settings or {}),
     }
-    options = " ".join(f"-c {name}={value}" for name, value in given.items())
+    options = " ".join(f"-c {name}={value}" for name, value in server_settings.items())
     control = [str(binaries / "pg_ctl"), "-D", str(data), "-w", "-l", str(home / "log")]
     try:
-        run(str(binaries / "initdb"), "-D", str(data), "-U", "postgres", "-A", "trust", "-E", "UTF8",
-            "--no-instructions")  # fmt: skip
+        run(
+            str(binaries / "initdb"),
+            "-D",
+            str(data),
+            "-U",
+            "postgres",
+            "-A",
+            "trust",
+            "-E",
+            "UTF8",
+            "--no-instructions",
+        )
         run(*control, "-o", options, "start")
         try:
             yield f"postgresql+psycopg://postgres@127.0.0.1:{port}/postgres"

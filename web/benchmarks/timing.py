@@ -1,4 +1,4 @@
-"""Measuring two sides in one run: slices of each in turn, so that what else the machine does falls on both."""
+"""Times competing implementations ("sides") in alternation, so that other load affects them equally."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from statistics import median
 from typing import Final, TypeAlias, TypeVar
 
 Act: TypeAlias = Callable[[], object]
-"""What is timed."""
+"""A function whose call is timed."""
 
 Work: TypeAlias = Iterator[Act]
-"""Acts one after another; what stands between two of them in the generator is not timed."""
+"""A sequence of actions. The code that a generator runs between two actions is not timed."""
 
 Side = TypeVar("Side", bound=Hashable)
 
@@ -21,19 +21,19 @@ _MS: Final = 1e-6
 
 
 Clock: TypeAlias = Callable[[], int]
-"""Nanoseconds of processor time that have been used."""
+"""Returns the CPU time used so far, in nanoseconds."""
 
 
 @dataclass(slots=True)
 class Times:
-    """Milliseconds of every act of one side: on the wall, and of processor time, of this process unless said."""
+    """The wall-clock and CPU milliseconds of each action. By default, the CPU time is this process's."""
 
     wall: list[float] = field(default_factory=list)
     cpu: list[float] = field(default_factory=list)
     clock: Clock = time.process_time_ns
 
     def take(self, act: Act) -> None:
-        """Do an act and note how long it took."""
+        """Run an action and record how long it took."""
         began, began_cpu = time.perf_counter_ns(), self.clock()
         act()
         ended, ended_cpu = time.perf_counter_ns(), self.clock()
@@ -42,27 +42,27 @@ class Times:
 
     @property
     def median(self) -> float:
-        """The middle of the times on the wall."""
+        """The median wall-clock time."""
         return median(self.wall)
 
     @property
     def median_cpu(self) -> float:
-        """The middle of the processor times."""
+        """The median CPU time."""
         return median(self.cpu)
 
     @property
     def quiet(self) -> float:
-        """What the quickest tenth stays below: how long it takes when nobody else is at work just then."""
+        """The 10th percentile of the wall-clock times, which approximates the time on an idle machine."""
         return percentile(self.wall, 0.1)
 
     @property
     def p95(self) -> float:
-        """What 95 of 100 stay below."""
+        """The 95th percentile of the wall-clock times."""
         return percentile(self.wall, 0.95)
 
 
 def percentile(values: list[float], share: float) -> float:
-    """Return the value below which a share of the values stays."""
+    """Return the percentile of the values, for a `share` between 0 and 1."""
     ordered = sorted(values)
     return ordered[min(len(ordered) - 1, round(share * (len(ordered) - 1)))]
 
@@ -75,39 +75,39 @@ def alternate(
     around: Mapping[Side, Callable[[], AbstractContextManager[object]]] | None = None,
     tell: Callable[[int], None] | None = None,
 ) -> dict[Side, Times]:
-    """Work all sides off, a slice of each in turn, until none has work left.
+    """Time the actions of all sides, running a slice of each in turn until none has work left.
 
     Args:
         sides: The work of each side by name.
-        slice_of: How many acts a side does before the next one has its turn.
-        warm_up: How many acts of each side are done first and not counted.
-        around: A context that a side's acts are done in: a profile.
-        tell: Told how many acts were done since it was last told.
+        slice_of: The number of actions that a side runs in one turn.
+        warm_up: The number of actions of each side that run first, untimed.
+        around: For each side, a context manager in which its actions run, such as a profiler.
+        tell: Called after each slice with the number of actions in it.
     """
     times = {name: Times() for name in sides}
     for work in sides.values():
         for _ in range(warm_up):
-            act = next(work, None)
-            if act is not None:
-                act()
-    waiting = dict(sides)
-    while waiting:
-        for name, work in list(waiting.items()):
-            done = _slice(work, times[name], slice_of, (around or {}).get(name, nullcontext))
-            if done < slice_of:
-                del waiting[name]
+            action = next(work, None)
+            if action is not None:
+                action()
+    unfinished = dict(sides)
+    while unfinished:
+        for name, work in list(unfinished.items()):
+            action_count = _slice(work, times[name], slice_of, (around or {}).get(name, nullcontext))
+            if action_count < slice_of:
+                del unfinished[name]
             if tell is not None:
-                tell(done)
+                tell(action_count)
     return times
 
 
 def _slice(work: Work, times: Times, count: int, around: Callable[[], AbstractContextManager[object]]) -> int:
-    done = 0
-    while done < count:
-        act = next(work, None)
-        if act is None:
+    action_count = 0
+    while action_count < count:
+        action = next(work, None)
+        if action is None:
             break
         with around():
-            times.take(act)
-        done += 1
-    return done
+            times.take(action)
+        action_count += 1
+    return action_count

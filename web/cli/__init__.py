@@ -1,4 +1,4 @@
-"""The command `saanphaen`: one noun a file, imported when it is called, so that `--help` answers at once."""
+"""The `saanphaen` command. Each subcommand's module is imported on demand, so that `--help` is fast."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-if not TYPE_CHECKING:  # its module takes a tenth of the time in which `--help` answers
+if not TYPE_CHECKING:  # importing `typing_extensions` would take a tenth of the time of `--help`
 
     def override(method: Any) -> Any:
-        """Mark a method; only the checker of types reads it."""
+        """Return the method unchanged. Only the type checker uses this decorator."""
         return method
 else:
     from typing_extensions import override
@@ -64,11 +64,11 @@ The areas do not declare their commands, because reading a declaration imports F
 """
 INTERRUPTED: Final = 130
 _LEFT_LYING: Final = 10_000
-"""Objects after which the garbage collector looks: what a command imports stays; this saves a tenth of the start."""
+"""Allocations between garbage collections. Imports leave little garbage, so this saves a tenth of start-up time."""
 
 
 class Commands(click.Group):
-    """Finds commands by name in their files; what a command refuses is one line, never a traceback."""
+    """Loads subcommands by name, and reports expected errors as one line instead of a traceback."""
 
     @override
     def list_commands(self, ctx: click.Context) -> list[str]:
@@ -78,33 +78,33 @@ class Commands(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in NOUNS:
             return None
-        found: click.Command = importlib.import_module(NOUNS[cmd_name]).command
-        return found
+        subcommand: click.Command = importlib.import_module(NOUNS[cmd_name]).command
+        return subcommand
 
     @override
     def invoke(self, ctx: click.Context) -> Any:
-        # A command tells by itself what people need to know; the ones that go on for long set up a log of their own.
+        # Commands print their own messages. Long-running commands configure their own logging.
         logging.basicConfig(level=logging.ERROR, format="%(levelname)s %(name)s: %(message)s")
         try:
             return super().invoke(ctx)
         except (click.ClickException, click.exceptions.Exit, click.Abort, BrokenPipeError):
-            raise  # of a pipe whose reader has seen enough (`| head`) nothing is told
+            raise  # click handles these, and says nothing about a closed pipe (`| head`)
         except KeyboardInterrupt:
             ctx.exit(INTERRUPTED)
         except Exception as error:
             from web.cli.errors import in_one_line
 
-            told = in_one_line(error)
-            if told is None:
+            message = in_one_line(error)
+            if message is None:
                 raise
-            raise click.ClickException(told) from error
+            raise click.ClickException(message) from error
 
 
 @click.command(cls=Commands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 110})
 @click.version_option(package_name="saanphaen")
 @click.option(
     "--settings",
-    type=click.Path(dir_okay=False, readable=False, path_type=Path),  # whoever reads it says why it cannot
+    type=click.Path(dir_okay=False, readable=False, path_type=Path),  # the loader reports read errors
     metavar="FILE",
     help="Read the settings from FILE. Default: SAANPHAEN_SETTINGS, or /etc/saanphaen/environment.",
 )
@@ -117,11 +117,11 @@ def cli(settings: Path | None) -> None:
     Exit status: 0 on success, 1 if the request was refused or a problem was found, 2 for a usage error, 130 if
     interrupted.
     """
-    del settings  # whoever needs them asks for the file: web.cli.opening
+    del settings  # commands load the file through `web.cli.context`
 
 
 def main() -> None:
-    """Run the command line; what it writes is UTF-8, whatever the terminal's locale says."""
+    """Run the command line, with UTF-8 output regardless of the terminal's locale."""
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")

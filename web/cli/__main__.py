@@ -1,4 +1,4 @@
-"""`python -m web.cli`: the same command where its script is not on the path."""
+"""Runs the `saanphaen` command as `python -m web.cli`, for when its script is not on the PATH."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What commands open: the settings of the installation, and the engine with the domain plugged in."""
+"""Loads the installation's settings and opens its engine for commands."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ if TYPE_CHECKING:
 
 _TOLD: Final = "saanphaen.database"
 _OF_LIBRARIES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"}
-"""What they ask the environment for by themselves, beside what the client of PostgreSQL does."""
+"""The environment variables that libraries read directly, apart from the PostgreSQL client's `PG*` variables."""
 
 
 def read_settings(*, signs: bool = False) -> Settings:
-    """Read the settings of the installation: the environment, then the settings file for what that does not say.
+    """Read the installation's settings. Environment variables override the settings file.
 
-    `signs` is for commands that need the secret key.
+    Set `signs` in commands that need the secret key.
 
     Raises:
-        SettingsFileError: The file cannot be read, or a line of it cannot be used.
-        SettingsError: Some settings cannot be used.
+        SettingsFileError: The file cannot be read or has an invalid line.
+        SettingsError: Some settings are invalid.
     """
     file = settings_file()
     settings = read_environment(signs=signs) if file is None else _read_with_file(file, signs=signs)
@@ -48,18 +48,18 @@ def _read_with_file(file: SettingsFile, *, signs: bool) -> Settings:
 
 
 def read_environment(*, signs: bool = False) -> Settings:
-    """Read the settings of the environment alone, for what must know nothing of this machine's installation.
+    """Read settings from the environment only, for commands that must ignore this machine's installation.
 
     Raises:
-        SettingsError: Some cannot be used.
+        SettingsError: Some settings are invalid.
     """
     return Settings.from_env(os.environ, signs=signs)
 
 
 def become_service(settings: Settings) -> str | None:
-    """Let root work as the account of the service from now on: what it writes stays usable for the others.
+    """Switch from root to the service account, so that the services can use the files that are written.
 
-    Returns the account where that has changed anything.
+    Returns the account's name, or None if the process did not switch.
 
     Raises:
         SettingsFileError: The service may not read the settings file, or the program.
@@ -67,12 +67,12 @@ def become_service(settings: Settings) -> str | None:
     file = settings_file()
     path = None if file is None else file.path
     service = owner_of_first([settings.data_dir, path])
-    with acting_as(service):  # what is wrong is told while the program can still be read
-        name, hidden = own_account(), unreadable_program()
+    with acting_as(service):  # a temporary switch, so that root can still load the code that reports errors
+        name, unreadable_path = own_account(), unreadable_program()
         is_readable = path is None or may(path, os.R_OK)
-    if hidden is not None:
+    if unreadable_path is not None:
         raise SettingsFileError(
-            f"Expected a program that the account of the service may read, but {name} may not read {hidden}: install it"
+            f"Expected a program that the account of the service may read, but {name} may not read {unreadable_path}: install it"
             " elsewhere, such as in /opt/saanphaen."
         )
     if not is_readable:
@@ -84,11 +84,13 @@ def become_service(settings: Settings) -> str | None:
 
 
 def begin_service(settings: Settings) -> None:
-    """Begin `serve` or `worker`: as the account of the service, with a log; refused like any command before that.
+    """Prepare `serve` or `worker` by switching to the service account and configuring logging.
+
+    Errors before logging starts are reported as for any other command.
 
     Raises:
         SettingsFileError: The service may not read the settings file, or the program.
-        DatabaseUnavailable: There is no installation, or the service may not use its file.
+        DatabaseUnavailable: There is no installation, or the service may not use the database file.
     """
     from web.core.config.running_processes import forget_running, note_running
     from web.core.runtime.logs import configure_logging, log
@@ -107,10 +109,10 @@ def begin_service(settings: Settings) -> None:
 
 
 def settings_file() -> SettingsFile | None:
-    """Read the settings file of the installation, where there is one.
+    """Read the installation's settings file, or return None if there is none.
 
     Raises:
-        SettingsFileError: It cannot be read, or a line of it cannot be used.
+        SettingsFileError: The file cannot be read or has an invalid line.
     """
     return installed_file(os.environ, named_file())
 
@@ -118,18 +120,18 @@ def settings_file() -> SettingsFile | None:
 def named_file() -> Path | None:
     """Return the settings file that `saanphaen --settings FILE` names."""
     context = click.get_current_context(silent=True)
-    named: Path | None = None if context is None else context.find_root().params.get("settings")
-    return None if named is None else named.absolute()
+    path: Path | None = None if context is None else context.find_root().params.get("settings")
+    return None if path is None else path.absolute()
 
 
 @contextmanager
 def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = None) -> Iterator[ProcessEngine]:
-    """Open the engine of the installation; with duties where what falls due is done. No database is ever made.
+    """Open the installation's engine, optionally with scheduled jobs. This never creates a database.
 
-    Which one it is, is told to people, or in the way of `tell`.
+    The database URL is passed to the callback if there is one, and is otherwise printed to standard error.
 
     Raises:
-        DatabaseUnavailable: It does not answer, is of another version, or there is none.
+        DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
     from web.organization.accounts.account_log import opened_by_others
     from web.organization.accounts.models import who_signs_in, whose_is_closed
@@ -171,9 +173,9 @@ def clock_of(settings: Settings) -> Clock | None:
 
 
 def tell_database(url: str) -> None:
-    """Say once which database a command speaks of; to standard error, so that results stay what they are."""
+    """Print once which database the command uses, to standard error so that it does not mix with results."""
     context = click.get_current_context(silent=True)
-    told = {} if context is None else context.meta
-    if told.setdefault(_TOLD, None) != url:
-        told[_TOLD] = url
+    meta = {} if context is None else context.meta
+    if meta.setdefault(_TOLD, None) != url:
+        meta[_TOLD] = url
         click.echo(f"Database: {shown(url)}", err=True)

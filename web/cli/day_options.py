@@ -1,4 +1,4 @@
-"""Days as options of commands."""
+"""A click parameter type for dates."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing_extensions import override
 
 
 class Day(click.ParamType[dt.date]):
-    """A day as YYYY-MM-DD, with digits of either script; one of the Buddhist era is never taken for a later one."""
+    """A date as YYYY-MM-DD in Arabic or Thai digits. Years of the Buddhist Era are rejected with a hint."""
 
     name = "YYYY-MM-DD"
 
@@ -20,12 +20,12 @@ class Day(click.ParamType[dt.date]):
 
         if isinstance(value, dt.date):
             return value
-        written = re.fullmatch(r"(\d{4})-\d{1,2}-\d{1,2}", str(value))
-        meant = read_date(str(value)) if written else None
-        year = int(written[1]) if written else 0
-        if meant is not None and meant.year == year:
-            return meant
+        match = re.fullmatch(r"(\d{4})-\d{1,2}-\d{1,2}", str(value))
+        parsed_date = read_date(str(value)) if match else None
+        year = int(match[1]) if match else 0
+        if parsed_date is not None and parsed_date.year == year:
+            return parsed_date
         if year >= BUDDHIST_FROM:
-            era = f"Expected a day in the common era, but {year} is a year of the Buddhist era"
-            return self.fail(f"{era}: write {meant}." if meant else f"{era}.", param, ctx)
+            message = f"Expected a day in the common era, but {year} is a year of the Buddhist era"
+            return self.fail(f"{message}: write {parsed_date}." if parsed_date else f"{message}.", param, ctx)
         return self.fail(f"Expected a day such as 2027-04-01, but got {str(value)!r}.", param, ctx)

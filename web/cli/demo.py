@@ -1,4 +1,4 @@
-"""`saanphaen demo`: the product with demo data, its pages and its worker, until Ctrl-C."""
+"""`saanphaen demo`: run the web server and the worker with demo data until Ctrl-C."""
 
 from __future__ import annotations
 
@@ -42,9 +42,9 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     if prepare:
         _prepare(_given_settings(port or None), fresh=fresh)
         return
-    wanted = _given_settings(port).checked()
-    with _listening(wanted.host, wanted.port) as listener:
-        settings = dataclasses.replace(wanted, port=int(listener.getsockname()[1]))
+    requested_settings = _given_settings(port).checked()
+    with _listening(requested_settings.host, requested_settings.port) as listener:
+        settings = dataclasses.replace(requested_settings, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
         make_folder(settings.database_url)
         _fill(settings, fresh=fresh)
@@ -53,16 +53,16 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
 
 
 def _given_settings(port: int | None) -> Settings:
-    """Return the settings of the environment in demo mode; those of an installation on this machine never count."""
+    """Return the environment's settings in demo mode, ignoring any installation on this machine."""
     from web.cli.context import named_file, read_environment
 
     if named_file() is not None:
         raise click.UsageError("Expected no --settings: the demo never reads the settings of an installation.")
-    given = read_environment()
-    url = given.database_url
+    settings = read_environment()
+    url = settings.database_url
     if "SAANPHAEN_DATABASE_URL" not in os.environ and not os.environ.get("DATABASE_URL"):
-        url = given.demo_database_url
-    return dataclasses.replace(given, demo=True, database_url=url, port=given.port if port is None else port)
+        url = settings.demo_database_url
+    return dataclasses.replace(settings, demo=True, database_url=url, port=settings.port if port is None else port)
 
 
 def _prepare(settings: Settings, *, fresh: bool) -> None:
@@ -83,14 +83,14 @@ def _prepare(settings: Settings, *, fresh: bool) -> None:
 
 
 def _listening(host: str, port: int) -> socket.socket:
-    """Take the port before anything else is done, so that nobody else can; the pages get it handed over."""
+    """Bind the port first, so that no other program takes it. The web server inherits the socket."""
     from web.cli.serve.processes import listening
 
     return listening(host, port, "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080.")
 
 
 def _fill(settings: Settings, *, fresh: bool) -> None:
-    """Load the demo data where they are not there yet, whole or not at all."""
+    """Load the demo data atomically, unless it already exists."""
     from web.core.config.databases import sqlite_file
 
     path = sqlite_file(settings.database_url)
@@ -99,7 +99,7 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
     if path is None or path.exists():
         _load(settings, settings.database_url)
         return
-    # Made beside its place and then moved there: an interrupted loading leaves nothing that looks complete.
+    # Load into a temporary file and rename it, so that an interrupted load leaves no incomplete database.
     loading = path.with_name(path.name + _HALF_DONE)
     _remove(loading)
     if not _restore(settings, loading, only_todays=fresh):
@@ -160,9 +160,9 @@ def _load(settings: Settings, url: str) -> None:
 
     store = DirectoryStore(settings.data_dir / "files")
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
-    with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as tell:
+    with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as report_progress:
         now, site = SystemClock().now(), settings.site_on_paper
-        is_new = build.load(url, now=now, store=store, progress=tell, site=site, pool=pool)
+        is_new = build.load(url, now=now, store=store, progress=report_progress, site=site, pool=pool)
     if is_new:
         _forget_earlier_demo(settings)
     engine = open_engine(url, clock=DemoClock(settings.demo_dir))
@@ -201,28 +201,29 @@ def _remove(path: Path) -> None:
 
 
 def _run(settings: Settings, listener: socket.socket) -> None:
-    """Serve and work in two processes of their own until a signal, or until one of them ends by itself."""
+    """Run the web server and the worker in child processes until a signal arrives or one of them exits."""
     from web.cli import demo_processes
 
     demo_processes.load_shared_code()
-    asked = _Asked()
-    signal.signal(signal.SIGTERM, asked)
-    signal.signal(signal.SIGINT, asked)
+    stop_signal = _Asked()
+    signal.signal(signal.SIGTERM, stop_signal)
+    signal.signal(signal.SIGINT, stop_signal)
     environment = _environment(settings)
     server = demo_processes.start(["serve", "--socket", str(listener.fileno())], environment)
-    parts = [server]
+    processes = [server]
     is_ready, report_at = False, time.monotonic()
     detector = demo_processes.StallDetector(time.monotonic())
     try:
-        while not asked.to_stop:
-            if ended := [process.name for process in parts if not process.is_alive()]:
+        while not stop_signal.to_stop:
+            if ended := [process.name for process in processes if not process.is_alive()]:
                 raise click.ClickException(f"Expected both parts to go on, but `saanphaen {ended[0]}` has ended.")
             if not is_ready:
                 if (now := time.monotonic()) >= report_at:
                     click.echo("Starting the web server …", err=True)
                     report_at = now + _REPORT_SECONDS
                 if is_ready := _answers(settings):
-                    parts.append(demo_processes.start(["worker"], environment))  # earlier, it would delay the pages
+                    # starting it earlier would delay the web server
+                    processes.append(demo_processes.start(["worker"], environment))
                     say(f"Saanphaen is ready: {_address(settings)} (Ctrl-C stops it)")
                 elif detector.is_stalled(now, demo_processes.cpu_seconds(server)):
                     raise click.ClickException(
@@ -231,7 +232,7 @@ def _run(settings: Settings, listener: socket.socket) -> None:
                     )
             time.sleep(_PULSE)
     finally:
-        demo_processes.stop(parts)
+        demo_processes.stop(processes)
     _merge_journal(settings)
 
 
@@ -244,7 +245,7 @@ def _merge_journal(settings: Settings) -> None:
 
 
 class _Asked:
-    """Remembers that a signal asked to stop."""
+    """A signal handler that records a request to stop."""
 
     to_stop = False
 
@@ -269,14 +270,14 @@ def _environment(settings: Settings) -> dict[str, str]:
 def _answers(settings: Settings) -> bool:
     import http.client
 
-    asking = http.client.HTTPConnection(settings.host, settings.port, timeout=1)
+    connection = http.client.HTTPConnection(settings.host, settings.port, timeout=1)
     try:
-        asking.request("GET", "/healthz")
-        return asking.getresponse().status == http.client.OK
+        connection.request("GET", "/healthz")
+        return connection.getresponse().status == http.client.OK
     except (OSError, http.client.HTTPException):
         return False
     finally:
-        asking.close()
+        connection.close()
 
 
 def _address(settings: Settings) -> str:

@@ -91,7 +91,7 @@ def cpu_seconds(process: BaseProcess) -> float:
 
     with suppress(psutil.Error):
         root = psutil.Process(process.pid)
-        return sum(sum(each.cpu_times()[:2]) for each in (root, *root.children(recursive=True)))
+        return sum(sum(member.cpu_times()[:2]) for member in (root, *root.children(recursive=True)))
     return 0.0
 
 

@@ -1,7 +1,7 @@
-"""The demo's snapshot: its database and files as a replay left them, which unpack in a fraction of a second.
+"""A snapshot of the demo's database and files after a replay, which unpacks in a fraction of a second.
 
-Nothing in it is ever rewritten, so its audit chain, seals and deadlines hold as they were made. On a later day, the
-demo clock goes back to the snapshot instead. The secret key is not part of it, and nothing in it depends on that key.
+The data is never rewritten, so its audit chain, seals and deadlines stay valid. On a later day, the demo clock is set
+back to the snapshot's time instead. The snapshot neither contains nor depends on the secret key.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _FILES: Final = "files"
 _MANIFEST: Final = "manifest.json"
 _ROOT: Final = PREBUILT.parents[1]
 _PACKAGES: Final = ("engine", "workflows", "migrations", "saanphaen_migrations")
-"""Any file of these can shape the data. Of `web`, only the modules that the replay has loaded count."""
+"""Any file in these packages can affect the data. In `web`, only the modules that the replay loaded count."""
 _LIBRARIES: Final = ("geothai", "SpiffWorkflow", "typst")
 _LOCAL_SITE: Final = re.compile(r"http://127\.0\.0\.1:\d+")
 _UNREADABLE: Final = (OSError, EOFError, KeyError, TypeError, ValueError, zipfile.BadZipFile, zlib.error)
@@ -38,7 +38,7 @@ _UNREADABLE: Final = (OSError, EOFError, KeyError, TypeError, ValueError, zipfil
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """An intact snapshot that the present code has made."""
+    """An intact snapshot that was created by the current code."""
 
     made_at: dt.datetime
     site: str  #: The address that its sealed documents name.
@@ -46,12 +46,12 @@ class Snapshot:
     files: dict[str, bytes]  #: By path in the data folder.
 
     def suits(self, now: dt.datetime, site: str) -> bool:
-        """Tell whether it belongs to this fiscal year and site. A local demo may use any port, as after a restart."""
+        """Return whether the snapshot is for this fiscal year and site. The port of a local demo is ignored."""
         is_same_site = site == self.site or all(map(_LOCAL_SITE.fullmatch, (site, self.site)))
         return is_same_site and fiscal_year(day_of(now)) == fiscal_year(day_of(self.made_at))
 
     def is_current(self, now: dt.datetime) -> bool:
-        """Tell whether it was made earlier today, so that the demo can run on the real time."""
+        """Return whether the snapshot was created earlier today, so that the demo can use the real time."""
         return self.made_at <= now and day_of(self.made_at) == day_of(now)
 
     def unpack(self, database: Path, data_dir: Path) -> None:

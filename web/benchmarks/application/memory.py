@@ -1,9 +1,11 @@
-"""Resident memory: of a web process at work, of a worker, and how it grows over 20,000 completions.
+"""Measures the resident memory of a web process and a worker, and its growth over 20,000 completions.
 
-`memory` is the larger of a web process after its first completions and pages and of `saanphaen worker`; its floor
-is the bare Flask application after the same. `memory/growth` is what a process that completes tasks through the
-engine's door holds at the end of 20,000 more than after its first 6,000, by which SQLite's page cache (16 MiB) is full.
-`memory/web-growth` is that of the web process over the completions that it serves. Megabytes are 1,000,000 bytes.
+`memory` is the larger of two figures: a web process that has served completions and pages, and `saanphaen worker`. Its
+baseline is the bare Flask application after the same requests.
+
+`memory/growth` is the memory that a process gains over 20,000 completions through the engine's API. It is counted after
+a warm-up of 6,000 completions, which fills SQLite's page cache (16 MiB). `memory/web-growth` is the memory that the web
+process gains while it serves completions. A megabyte is 1,000,000 bytes.
 """
 
 from __future__ import annotations
@@ -37,32 +39,32 @@ _PATIENCE: Final = 60.0
 
 def measure(run: Run) -> Iterator[Row]:
     """Measure the processes one after another."""
-    runs = run.size(1_000, 24)
-    places = installation.province_codes()[:1]
+    instance_count = run.size(1_000, 24)
+    province_codes = installation.province_codes()[:1]
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
-        product_side(url, places, runs, processes=1) as own,
-        bare_side(bare, places, runs, processes=1) as floor,
+        run.database(empty=True) as baseline_url,
+        product_side(url, province_codes, instance_count, processes=1) as product,
+        bare_side(baseline_url, province_codes, instance_count, processes=1) as baseline,
     ):
-        first = _after_some(own, floor, run.size(100, 4))
-        take_turns((own, floor), slice_of=run.size(100, 4), warm_up=0)
-        web, web_floor = _resident(own), _resident(floor)
+        initial_megabytes = _after_some(product, baseline, run.size(100, 4))
+        take_turns((product, baseline), slice_of=run.size(100, 4), warm_up=0)
+        web, web_baseline = _resident(product), _resident(baseline)
         worker = worker_holds(url)
-    yield run.row("memory", max(web, worker), web_floor, "MB")
-    yield run.row("memory/web", web, web_floor, "MB")
-    yield run.row("memory/web-growth", web - first[0], unit="MB")
+    yield run.row("memory", max(web, worker), web_baseline, "MB")
+    yield run.row("memory/web", web, web_baseline, "MB")
+    yield run.row("memory/web-growth", web - initial_megabytes[0], unit="MB")
     yield run.row("memory/worker", worker, unit="MB")
-    held = _completing(run)
-    yield run.row("memory/growth", max(held[-1], held[-2]) - held[0], unit="MB")
-    yield run.row("memory/engine", held[-1], unit="MB")
+    samples = _completing(run)
+    yield run.row("memory/growth", max(samples[-1], samples[-2]) - samples[0], unit="MB")
+    yield run.row("memory/engine", samples[-1], unit="MB")
 
 
-def _after_some(own: Side, floor: Side, count: int) -> tuple[float, float]:
-    """Complete some tasks on both, and return what they hold then."""
-    for side in (own, floor):
+def _after_some(product: Side, baseline: Side, count: int) -> tuple[float, float]:
+    """Complete `count` tasks on each server, and return the megabytes that each then uses."""
+    for side in (product, baseline):
         side.work(side.steps[0](), count)
-    return _resident(own), _resident(floor)
+    return _resident(product), _resident(baseline)
 
 
 def _resident(side: Side) -> float:
@@ -70,7 +72,7 @@ def _resident(side: Side) -> float:
 
 
 def worker_holds(url: str) -> float:
-    """Start a worker, let it look at what is due until it tells that it lives, and return what it holds."""
+    """Start a worker, wait for its first heartbeat, and return its resident memory in megabytes."""
     database = open_database(url)
     try:
         with _running(url) as process:
@@ -114,10 +116,10 @@ def _running(url: str) -> Iterator[subprocess.Popen[bytes]]:
 
 
 def _completing(run: Run) -> list[float]:
-    """Return the megabytes that a process holds, from after its warm-up to the end of its completions."""
+    """Complete tasks in a subprocess, and return its memory samples in megabytes, starting after the warm-up."""
     warm_up, count = run.size((6_000, 20_000), (20, 80))
     with run.database() as url:
         command = (sys.executable, "-m", "web.benchmarks.engine.completing", "--database", url)
         sizes = ("--warm-up", str(warm_up), "--count", str(count))
-        told = subprocess.run([*command, *sizes], check=True, capture_output=True)  # noqa: S603 - our own command
-    return [held / _MB for held in json.loads(told.stdout)]
+        process = subprocess.run([*command, *sizes], check=True, capture_output=True)  # noqa: S603 - our own command
+    return [byte_count / _MB for byte_count in json.loads(process.stdout)]

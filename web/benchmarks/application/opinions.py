@@ -1,6 +1,8 @@
-"""A round of 5,000 opinions: its pages, one answer to 500, the state of its run, the gate; and a day with 300.
+"""Measures a consultation round with 5,000 opinions, and a planner's day with 300.
 
-Pages are asked over HTTP, of one process as `saanphaen serve` runs it; `opinions` is the slowest of them (p95).
+The large round covers the pages, one answer to 500 opinions, the size of the instance's state, and the check for
+unanswered opinions. Pages are requested over HTTP from one web process, as `saanphaen serve` runs it. `opinions` is the
+p95 of the slowest page.
 """
 
 from __future__ import annotations
@@ -46,30 +48,35 @@ _FILTERS: Final = (
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Hear three plans, and work in their registers."""
-    many, few, projects, at_once = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
+    """Open consultations on three plans, and measure the work in their opinion registers."""
+    large_count, day_count, projects, concurrent_count = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
     now = SystemClock().now()
     with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
-        day, large = hearings.hear(made_up(few, min(projects, 25), now)), hearings.hear(made_up(many, projects, now))
-        sizes = [(hearings.state_size(large), hearings.state_size(day))]
-        campaigns = hearings.hear(with_campaigns(many, now))
+        day_plan, large_plan = (
+            hearings.hear(made_up(day_count, min(projects, 25), now)),
+            hearings.hear(made_up(large_count, projects, now)),
+        )
+        sizes = [(hearings.state_size(large_plan), hearings.state_size(day_plan))]
+        campaign_plan = hearings.hear(with_campaigns(large_count, now))
         settle(url)
-        yield from copies_and_topics(run, hearings, campaigns)
-        flood(hearings, campaigns, 2 * many)
+        yield from copies_and_topics(run, hearings, campaign_plan)
+        flood(hearings, campaign_plan, 2 * large_count)
         settle(url)
         with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
-            yield from _pages(run, Drafter(browsers["planner"], large), large, hearings.task(large, "answer").id)
-            yield from _reading(run, Drafter(browsers["planner"], campaigns))
-            (drafter := Drafter(browsers["planner"], day)).settle()
-        hearings.do(day, "answer")  # refused, had the day left one out
+            yield from _pages(
+                run, Drafter(browsers["planner"], large_plan), large_plan, hearings.task(large_plan, "answer").id
+            )
+            yield from _reading(run, Drafter(browsers["planner"], campaign_plan))
+            (drafter := Drafter(browsers["planner"], day_plan)).settle()
+        hearings.do(day_plan, "answer")  # fails if the planner left an opinion unanswered
         yield run.row("opinions/day", drafter.acts, unit="acts")
         yield run.row("opinions/day/answers", drafter.answers, unit="answers")
-        yield from _import(run, hearings, large, made_up(run.size(2_000, 20), projects, now))
-        past, miscounted = _crowd_the_gate(hearings, large, made_up(at_once, projects, now))
-        yield run.row("opinions/gate", past, unit="opinions")
+        yield from _import(run, hearings, large_plan, made_up(run.size(2_000, 20), projects, now))
+        unanswered, miscounted = _crowd_the_gate(hearings, large_plan, made_up(concurrent_count, projects, now))
+        yield run.row("opinions/gate", unanswered, unit="opinions")
         yield run.row("opinions/gate/miscounted", miscounted, unit="opinions")
-        sizes.append((hearings.state_size(large), hearings.state_size(day)))
-        yield from _report(run, hearings, url, large)
+        sizes.append((hearings.state_size(large_plan), hearings.state_size(day_plan)))
+        yield from _report(run, hearings, url, large_plan)
     yield run.row("opinions/state", *max(sizes, key=lambda pair: pair[0] / pair[1]), unit="bytes")
 
 
@@ -79,13 +86,13 @@ def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
     pages: dict[str, list[Act]] = {
         "desk": [partial(drafter.open, drafter.desk)],
         "register": [partial(drafter.open, register, page=page) for page in ("1", "100")],
-        "filters": [partial(drafter.open, register, **one) for one in _FILTERS],
-        "words": [partial(drafter.open, register, q=one) for one in (CAMPAIGNS[0], "น้ำ 12", "PM2.5")],
+        "filters": [partial(drafter.open, register, **criteria) for criteria in _FILTERS],
+        "words": [partial(drafter.open, register, q=query) for query in (CAMPAIGNS[0], "น้ำ 12", "PM2.5")],
         "topic": [partial(drafter.open, campaign)],
         "plan": [partial(drafter.open, f"/plans/{plan}", tab="consultations"), partial(drafter.open, f"/plans/{plan}")],
         "task": [partial(drafter.open, f"/tasks/{task}")],
     }
-    slowest = {name: _p95(run, acts) for name, acts in pages.items()}
+    slowest = {name: _p95(run, actions) for name, actions in pages.items()}
     yield from (run.row(name, max(slowest.values())) for name in ("opinions", "opinions/list"))
     yield from (run.row(f"opinions/list/{name}", value) for name, value in slowest.items())
     drafter.open(campaign)
@@ -93,61 +100,69 @@ def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
 
 
 def _reading(run: Run, drafter: Drafter) -> Iterator[Row]:
-    """Open the pages with proposals and marks, and withhold a flood."""
+    """Measure the sorting and moderation pages, and then the withholding of a flood of spam."""
     for page in ("sort", "copies", "release", "held"):
         yield run.row(f"opinions/page/{page}", _p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
-    (line,) = drafter.found("//*[@name='line']/@value")
-    said = {"line": line, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
-    (times := Times()).take(partial(drafter.send, ".//*[@id='judge']", (), **said))
+    (burst_key,) = drafter.found("//*[@name='line']/@value")
+    fields = {"line": burst_key, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
+    (times := Times()).take(partial(drafter.send, ".//*[@id='judge']", (), **fields))
     drafter.open(f"{drafter.desk}/held")
     assert not drafter.found("//@data-opinion")
     yield run.row("opinions/withhold", times.p95)
 
 
 def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> Iterator[Row]:
-    """Take a workbook of 2,000 rows with a column of names, from its bytes to the commit; then the same again."""
-    rows = [(day_of(one.given_at), "นายสมมติ นามสมมติ", one.sector, one.on_what, one.text) for one in opinions]
+    """Import a workbook of opinions with a column of names twice, timing it from the bytes to the commit."""
+    rows = [
+        (day_of(opinion.given_at), "นายสมมติ นามสมมติ", opinion.sector, opinion.on_what, opinion.text)
+        for opinion in opinions
+    ]
     file = as_workbook([Sheet("ความเห็น", ("วันที่", "ชื่อ - สกุล", "ภาคส่วน", "เรื่อง", "ความคิดเห็น"), rows)])
 
-    def bring(fate: Fate) -> None:
-        lines = lines_of(read_opinions(file), Way.PAPER)
+    def import_workbook(expected_outcome: Fate) -> None:
+        import_rows = lines_of(read_opinions(file), Way.PAPER)
         with hearings.at_work(key) as (uow, round_):
-            fates = [one.fate for one in take(uow, round_, lines)]
-        assert fates == [fate] * len(rows)
+            outcomes = [result.fate for result in take(uow, round_, import_rows)]
+        assert outcomes == [expected_outcome] * len(rows)
 
-    for name, fate in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
-        (times := Times()).take(partial(bring, fate))
+    for name, expected_outcome in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
+        (times := Times()).take(partial(import_workbook, expected_outcome))
         yield run.row(name, times.p95)
 
 
 def _report(run: Run, hearings: Hearings, url: str, key: str) -> Iterator[Row]:
-    """Publish a round; read its report's first and last page and an answer, and set its PDF."""
+    """Publish a round, then measure the first and last page of its report, one answer, and the PDF."""
     hearings.do(key, "publish_answers", "publish")
     cycle, unit = key.split("/")
     with hearings.at_work(key) as (uow, round_):
-        forms, first = forms_of(uow, round_), index_of(uow.session, round_)[0][0]
+        forms, first_answer = forms_of(uow, round_), index_of(uow.session, round_)[0][0]
     with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
-        read, report = Drafter(browsers["planner"], key).open, f"/p/{unit}/{cycle}/1/report"
-        acts: list[Act] = [partial(read, report), partial(read, report, page="999"), partial(read, f"{report}/{first}")]
-        yield run.row("opinions/report", _p95(run, acts))
+        open_page, report_url = Drafter(browsers["planner"], key).open, f"/p/{unit}/{cycle}/1/report"
+        actions: list[Act] = [
+            partial(open_page, report_url),
+            partial(open_page, report_url, page="999"),
+            partial(open_page, f"{report_url}/{first_answer}"),
+        ]
+        yield run.row("opinions/report", _p95(run, actions))
     (times := Times()).take(partial(as_pdf, forms, Style(), b"{}"))
     yield run.row("opinions/report/pdf", times.p95)
 
 
-def _p95(run: Run, acts: Sequence[Act]) -> float:
-    for act in () if run.quick else acts:  # the first time, templates are made
-        act()
+def _p95(run: Run, actions: Sequence[Act]) -> float:
+    for action in () if run.quick else actions:  # the first time, templates are made
+        action()
     times = Times()
     with run.profiled():
         for turn in range(run.size(40, 1)):
-            times.take(acts[turn % len(acts)])
+            times.take(actions[turn % len(actions)])
     return times.p95
 
 
-def _crowd_the_gate(hearings: Hearings, key: str, crowd: Sequence[NewOpinion]) -> tuple[int, int]:
-    """Let a crowd enter while the step is finished, half as many each time until it is.
+def _crowd_the_gate(hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> tuple[int, int]:
+    """Send opinions while the answering task is being completed, halving their number until it completes.
 
-    Returns how many got past without an answer, and by how many the register differs from what senders were told.
+    Returns the number of opinions left unanswered, and the difference between the number in the register and the number
+    confirmed to senders.
     """
 
     def send(start: threading.Barrier, one: NewOpinion) -> int:
@@ -157,19 +172,19 @@ def _crowd_the_gate(hearings: Hearings, key: str, crowd: Sequence[NewOpinion]) -
         return 0
 
     with hearings.at_work(key) as (uow, round_):
-        told = tally(uow.session, round_).admitted
+        confirmed_count = tally(uow.session, round_).admitted
     task = hearings.task(key, "answer").id
     while True:
         hearings.answer_rest(key)
-        start = threading.Barrier(len(crowd) + 1)
+        start = threading.Barrier(len(opinions) + 1)
         with ThreadPoolExecutor(start.parties) as senders:
-            taken = senders.map(partial(send, start), crowd)
+            accepted_counts = senders.map(partial(send, start), opinions)
             start.wait()
             with suppress(OpinionsUnanswered):
                 hearings.engine.complete(task, {}, hearings.drafter)
-            told += sum(taken)
+            confirmed_count += sum(accepted_counts)
         with hearings.at_work(key) as (uow, round_):
-            if not (round_.takes_opinions and crowd):
-                found = tally(uow.session, round_)
-                return found.unanswered, abs(found.admitted - told)
-        crowd = crowd[: len(crowd) // 2]
+            if not (round_.takes_opinions and opinions):
+                totals = tally(uow.session, round_)
+                return totals.unanswered, abs(totals.admitted - confirmed_count)
+        opinions = opinions[: len(opinions) // 2]

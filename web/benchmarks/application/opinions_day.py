@@ -1,7 +1,7 @@
-"""A drafter's day: a round is sorted and answered through its pages, and each link, tick, entry and button is counted.
+"""Simulates a planner who sorts and answers a round of opinions, and counts the actions needed.
 
-Of thirty opinions 18 name their object, 6 belong to campaigns, 5 are ticked one by one, and 1 is answered alone.
-Reading and thinking are no acts, and are not measured.
+Each link, checkbox, input and button counts as an action. Reading and thinking are not measured. Of every thirty
+opinions, 18 refer to a project, 6 belong to campaigns, 5 are selected one by one, and 1 gets an individual answer.
 """
 
 from __future__ import annotations
@@ -30,70 +30,73 @@ _MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _ALONE)
 
 
 def made_up(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
-    """Return opinions in that mix; each campaign is a tenth of them, and no two have the same words."""
-    dice, ways, sectors, made = random.Random(2577), list(Way), list(SECTORS), []  # noqa: S311 - no secret
+    """Generate opinions with distinct texts in the proportions of `_MIX`. Each campaign is a tenth of them."""
+    rng, submission_methods, sectors, opinions = random.Random(2577), list(Way), list(SECTORS), []  # noqa: S311 - no secret
     for number in range(count):
-        theme, project = _MIX[number % len(_MIX)], dice.randrange(projects)
-        made.append(
+        theme, project = _MIX[number % len(_MIX)], rng.randrange(projects)
+        opinions.append(
             NewOpinion(
-                text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.name(dice)} และ{plans.name(dice)}",
+                text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.name(rng)} และ{plans.name(rng)}",
                 about=None if theme else plans.uid(Kind.PROJECT, project),
                 on_what="" if theme else f"โครงการที่ {project + 1}",
-                way=dice.choice(ways), sector=dice.choice(sectors), channel="list", given_at=at,
+                way=rng.choice(submission_methods),
+                sector=rng.choice(sectors),
+                channel="list",
+                given_at=at,
             )
-        )  # fmt: skip
-    return made
+        )
+    return opinions
 
 
 class Drafter:
-    """Somebody at the pages of a round, who sends the forms that stand there."""
+    """A simulated planner who opens the pages of a consultation round and submits their forms."""
 
     def __init__(self, browser: Browser, plan: str) -> None:
         self._browser, self.desk, self.acts, self.answers = browser, f"/plans/{plan}/opinions/1", 0, 0
         self.open(self.desk)
 
-    def open(self, address: str, **typed: str) -> None:
+    def open(self, address: str, **query: str) -> None:
         """Follow a link, or search.
 
         Raises:
-            NotServed: No page came.
+            NotServed: The response status is not 200.
         """
-        answer = self._browser.get(f"{address}?{urlencode(typed)}" if typed else address)
-        if answer.status != HTTPStatus.OK:
-            raise NotServed(f"Expected the page {address}, but the answer was {answer.status}.")
-        self._page = answer.text
-        self.acts += 1 + len(typed)
+        response = self._browser.get(f"{address}?{urlencode(query)}" if query else address)
+        if response.status != HTTPStatus.OK:
+            raise NotServed(f"Expected the page {address}, but the answer was {response.status}.")
+        self._page = response.text
+        self.acts += 1 + len(query)
 
     def found(self, path: str) -> list[str]:
-        """Return what an XPath finds on the present page."""
-        return [str(one) for one in lxml.html.fromstring(self._page).xpath(path)]
+        """Return the matches of an XPath expression on the current page."""
+        return [str(node) for node in lxml.html.fromstring(self._page).xpath(path)]
 
-    def send(self, which: str, ticks: Sequence[str] = (), **typed: str) -> None:
-        """Fill in the form that meets a condition, send it, and open what follows.
+    def send(self, which: str, ticks: Sequence[str] = (), **fields: str) -> None:
+        """Fill in and submit the form that matches an XPath condition, and follow the redirect.
 
         Raises:
-            NotServed: It was refused.
+            NotServed: The server rejected the form.
         """
         (form,) = lxml.html.fromstring(self._page).xpath(f"//form[{which}]")
-        answer = self._browser.post(form.action, {**dict(form.form_values()), **typed, "opinion": ticks})
-        if answer.status != HTTPStatus.SEE_OTHER:
-            raise NotServed(f"Expected {form.action} to take its form, but the answer was {answer.status}.")
-        self.acts += len(typed) + len(ticks)
-        self.open(answer.location)
+        response = self._browser.post(form.action, {**dict(form.form_values()), **fields, "opinion": ticks})
+        if response.status != HTTPStatus.SEE_OTHER:
+            raise NotServed(f"Expected {form.action} to take its form, but the answer was {response.status}.")
+        self.acts += len(fields) + len(ticks)
+        self.open(response.location)
 
-    def answer(self, **more: str) -> None:
-        """Answer what the page shows, in other words each time."""
+    def answer(self, **extra_fields: str) -> None:
+        """Answer the opinions on the current page, with a different reason each time."""
         self.answers += 1
-        self.send("@id='answer'", disposition=NO.disposition, reason=f"{NO.reason} ({self.answers})", **more)
+        self.send("@id='answer'", disposition=NO.disposition, reason=f"{NO.reason} ({self.answers})", **extra_fields)
 
     def sort_in_bulk(self) -> None:
-        """Group by object, and gather each campaign by a search."""
+        """Group the opinions by the project they refer to, and collect each campaign with a search."""
         self.open(f"{self.desk}/sort")
         self.send("contains(@action, '/by-object')")
         self.open(register := f"{self.desk}/register")
-        for words in CAMPAIGNS:
-            self.open(register, q=words)
-            self.send(".//*[@id='put']", all=self.found("//*[@id='all']/@value")[0], topic=words)
+        for campaign in CAMPAIGNS:
+            self.open(register, q=campaign)
+            self.send(".//*[@id='put']", all=self.found("//*[@id='all']/@value")[0], topic=campaign)
 
     def settle(self) -> None:
         """Sort and answer everything."""
@@ -107,5 +110,5 @@ class Drafter:
         while self.found("//form[@id='answer']"):
             self.answer()
 
-    def _ticks(self, words: str) -> list[str]:
-        return self.found(f"//*[@data-opinion][contains(., '{words}')]/input/@value")
+    def _ticks(self, text: str) -> list[str]:
+        return self.found(f"//*[@data-opinion][contains(., '{text}')]/input/@value")

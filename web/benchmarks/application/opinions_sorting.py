@@ -1,7 +1,8 @@
-"""Near copies and topics among 5,000 made-up opinions, and a flood of 10,000 before the person who reads it.
+"""Measures near-duplicate detection and topic suggestions on 5,000 generated opinions.
 
-A fifth are ten campaigns, each copy with its own number and three slips. The texts are made of few phrases: what is
-found in them shows that the search works, not how well it does on what people write.
+A fifth of the opinions belong to ten campaigns, in which each copy has a random village number and three typos. The
+texts use few phrases, so the results show that detection works, but not how well it works on real opinions. This module
+also creates the flood of 10,000 spam posts for the moderation benchmark.
 """
 
 from __future__ import annotations
@@ -42,59 +43,73 @@ _CYCLE: Final = 5 * len(_DEMANDS)
 
 
 def with_campaigns(count: int, at: dt.datetime) -> list[NewOpinion]:
-    """Return opinions on ten topics in turn: of fifty, ten are copies, and the others have a few words of theirs."""
-    dice, made = random.Random(2578), []  # noqa: S311 - no secret
+    """Generate opinions that rotate through ten topics.
+
+    Of every fifty, ten are near copies of a campaign's text. The others contain only a few words of it.
+    """
+    rng, opinions = random.Random(2578), []  # noqa: S311 - no secret
     for number in range(count):
         demand = _DEMANDS[number % len(_DEMANDS)]
         if number % _CYCLE < len(_DEMANDS):
-            signs = list(f"{demand} หมู่ {dice.randrange(1, 20)}")
-            for place in dice.sample(range(len(demand)), 3):
-                signs[place] = dice.choice(("", "ก", "า", signs[place] * 2))
+            fragments = list(f"{demand} หมู่ {rng.randrange(1, 20)}")
+            for position in rng.sample(range(len(demand)), 3):
+                fragments[position] = rng.choice(("", "ก", "า", fragments[position] * 2))
         else:
-            start = dice.randrange(len(demand) - 20)
-            signs = [plans.name(dice), demand[start : start + 20], plans.name(dice)]
-        made.append(NewOpinion(text="".join(signs), way=Way.PAPER, channel="list", given_at=at))
-    return made
+            start = rng.randrange(len(demand) - 20)
+            fragments = [plans.name(rng), demand[start : start + 20], plans.name(rng)]
+        opinions.append(NewOpinion(text="".join(fragments), way=Way.PAPER, channel="list", given_at=at))
+    return opinions
 
 
 def copies_and_topics(run: Run, hearings: Hearings, key: str) -> Iterator[Row]:
-    """Compare a round of such opinions; sort its first fiftieth, and propose topics for all others."""
+    """Detect the near copies in a round, sort its first 2% into topics, and suggest topics for the rest."""
     with hearings.at_work(key) as (_uow, round_):
         round_id = round_.id
     (times := Times()).take(lambda: Comparer(hearings.engine).compare(round_id))
     yield run.row("opinions/copies", times.p95)
     with hearings.at_work(key) as (uow, round_):
-        wanted = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
-        ids, texts, labels = zip(*uow.session.execute(wanted.order_by(Opinion.id)), strict=True)
-        known, step = max(len(ids) // 50, len(_DEMANDS)), len(_DEMANDS)
-        topics = [groups.make_group(uow, round_, f"เรื่องที่ {one}").id for one in range(step)]
-        for one, topic in enumerate(topics):
-            groups.sort_into(uow, round_, topic, Opinion.id.in_(ids[one:known:step]))
+        query = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
+        ids, texts, labels = zip(*uow.session.execute(query.order_by(Opinion.id)), strict=True)
+        sorted_count, topic_count = max(len(ids) // 50, len(_DEMANDS)), len(_DEMANDS)
+        topics = [groups.make_group(uow, round_, f"เรื่องที่ {topic_index}").id for topic_index in range(topic_count)]
+        for topic_index, topic in enumerate(topics):
+            groups.sort_into(uow, round_, topic, Opinion.id.in_(ids[topic_index:sorted_count:topic_count]))
         proposed: list[list[int]] = []
-        (times := Times()).take(lambda: proposed.extend(map(means_of(uow.session, round_).likeliest, texts[known:])))
+        (times := Times()).take(
+            lambda: proposed.extend(map(means_of(uow.session, round_).likeliest, texts[sorted_count:]))
+        )
     yield from _found(run, labels)
     yield run.row("opinions/topics", times.p95)
-    right = sum(topics[number % step] in its for number, its in enumerate(proposed, known))
-    yield run.row("opinions/topics/recall", 100 * right / len(proposed), unit="%")
+    correct_count = sum(
+        topics[number % topic_count] in suggestions for number, suggestions in enumerate(proposed, sorted_count)
+    )
+    yield run.row("opinions/topics/recall", 100 * correct_count / len(proposed), unit="%")
 
 
 def flood(hearings: Hearings, key: str, count: int) -> None:
-    """Hold so many posts of one script."""
+    """Add `count` spam posts from one script, all held for moderation."""
     with hearings.at_work(key) as (uow, round_):
         posts = [
             NewOpinion(
-                text=f"สมัครวันนี้รับโบนัส {number}", way=Way.PUBLIC, channel="site", given_at=uow.now,
-                state=OpinionState.HELD, held_for="no_form", burst="script",
+                text=f"สมัครวันนี้รับโบนัส {number}",
+                way=Way.PUBLIC,
+                channel="site",
+                given_at=uow.now,
+                state=OpinionState.HELD,
+                held_for="no_form",
+                burst="script",
             )
             for number in range(count)
-        ]  # fmt: skip
+        ]
         enter(uow.session, round_, posts)
 
 
 def _found(run: Run, labels: Sequence[str]) -> Iterator[Row]:
-    """Yield how many of a campaign are in its largest set, and how many others are in these sets."""
-    campaigns = [labels[one::_CYCLE] for one in range(len(_DEMANDS))]
-    largest = dict(Counter(its).most_common(1)[0] for its in campaigns)
-    found = sum(largest.values())
-    yield run.row("opinions/copies/recall", 100 * found / sum(map(len, campaigns)), unit="%")
-    yield run.row("opinions/copies/strangers", sum(label in largest for label in labels) - found, unit="opinions")
+    """Yield the share of copies that are in their campaign's largest set, and the false matches in those sets."""
+    campaigns = [labels[offset::_CYCLE] for offset in range(len(_DEMANDS))]
+    largest = dict(Counter(campaign_labels).most_common(1)[0] for campaign_labels in campaigns)
+    detected_count = sum(largest.values())
+    yield run.row("opinions/copies/recall", 100 * detected_count / sum(map(len, campaigns)), unit="%")
+    yield run.row(
+        "opinions/copies/strangers", sum(label in largest for label in labels) - detected_count, unit="opinions"
+    )

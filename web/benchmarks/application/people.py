@@ -1,9 +1,8 @@
-"""People to choose from at 50,000 in the register: what is answered while somebody types in a field for a person.
+"""Measures the autocomplete of a person field, with 50,000 people in the staff register.
 
-Asked for over HTTP by an administrator, who searches among all; a row is what 95 of 100 answers stay below for one way
-to look: the beginning of a name, a whole name, a position with its office, an office, what nearly everybody has, and
-what nobody has. `people` is the slowest row. The floor is what one has without an index over words: a bare SELECT that
-looks into every name with LIKE.
+An administrator, who can find everybody, sends the searches over HTTP. Each row is the p95 for one kind of query: the
+start of a name, a full name, a position with its office, an office, a word that matches nearly everybody, and a word
+that matches nobody. `people` is the slowest row. The baseline has no word index and scans every name with LIKE.
 """
 
 from __future__ import annotations
@@ -50,82 +49,87 @@ _SCAN: Final = "SELECT id, name FROM org_person WHERE name LIKE ? ORDER BY name 
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Type every kind of words in random order, and beside it scan for them."""
+    """Send each kind of query in random order, alternating with the baseline's scan."""
     with run.database() as url:
         login = _fill(url, run.size(50_000, 1_000))
         settle(url)
         with (
             product(url, processes=1) as server,
             closing(Browser(server.port)) as browser,
-            closing(Floor(url)) as floor,
+            closing(Floor(url)) as baseline,
         ):
             browser.sign_in(login, PASSWORD)
-            found = _AMONG.search(browser.get(_PAGE).text)
-            if found is None:
+            scope_match = _AMONG.search(browser.get(_PAGE).text)
+            if scope_match is None:
                 raise NotServed("Expected a page on which a person can be chosen, but there is no such field.")
             times = {kind: {"product": Times(clock=server.cpu), "floor": Times()} for kind in _TYPED}
-            for kind in _TYPED:  # the first time, statements are made
-                _search(browser, found[1], kind)
+            for kind in _TYPED:  # the first request compiles the SQL statements
+                _search(browser, scope_match[1], kind)
             order = [*_TYPED] * run.size(60, 1)
             random.Random(2574).shuffle(order)  # noqa: S311 - no secret
             for kind in order:
-                times[kind]["product"].take(partial(_search, browser, found[1], kind))
-                times[kind]["floor"].take(partial(_scan, floor, _TYPED[kind]))
+                times[kind]["product"].take(partial(_search, browser, scope_match[1], kind))
+                times[kind]["floor"].take(partial(_scan, baseline, _TYPED[kind]))
     rows = [run.row(f"people/{kind}", sides["product"].p95, sides["floor"].p95) for kind, sides in times.items()]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("people", slowest.value, slowest.floor)
     for suffix, figure in MOST.items():
-        own, own_floor = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
-        yield run.row(f"people{suffix}", own, own_floor)
+        product_ms, baseline_ms = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
+        yield run.row(f"people{suffix}", product_ms, baseline_ms)
     yield from rows
 
 
-def _search(browser: Browser, among: str, kind: str) -> None:
-    answer = browser.post("/people/search", {"among": among, "text": _TYPED[kind]})
-    if answer.status != HTTPStatus.OK or ('"code"' in answer.text) == (kind == "nobody"):
+def _search(browser: Browser, scope: str, kind: str) -> None:
+    response = browser.post("/people/search", {"among": scope, "text": _TYPED[kind]})
+    if response.status != HTTPStatus.OK or ('"code"' in response.text) == (kind == "nobody"):
         raise NotServed(
-            f"Expected people for {_TYPED[kind]!r}, but the answer was {answer.status}: {answer.text[:200]}"
+            f"Expected people for {_TYPED[kind]!r}, but the answer was {response.status}: {response.text[:200]}"
         )
 
 
-def _scan(floor: Floor, words: str) -> None:
-    floor.execute(_SCAN, [f"%{words}%"]).fetchall()
+def _scan(baseline: Floor, query: str) -> None:
+    baseline.execute(_SCAN, [f"%{query}%"]).fetchall()
 
 
 def _fill(url: str, people: int) -> str:
-    """Write an office for every province and so many people; return an administrator's account name."""
+    """Create an office for every province and the given number of people. Return an administrator's login."""
     engine = open_engine(url)
     try:
         with engine.unit_of_work(SYSTEM) as uow:
-            chairs = populate(uow.session.connection(), uow.now)
+            holders = populate(uow.session.connection(), uow.now)
             _crowd(uow.session.connection(), people, SystemClock().now())
     finally:
         engine.close()
-    return chairs[ADMIN][0]
+    return holders[ADMIN][0]
 
 
-def _crowd(connection: Connection, number: int, now: dt.datetime) -> None:
-    """Write people in the strategy groups of all provinces."""
-    homes = list(provinces())
-    ids = [f"c{each:05}" for each in range(number)]
-    held = {"valid_from": now - dt.timedelta(days=365), "recorded_at": now, "recorded_by": SYSTEM.id, "end_reason": ""}
+def _crowd(connection: Connection, count: int, now: dt.datetime) -> None:
+    """Insert `count` people, spread over the strategy groups of all provinces."""
+    province_codes = list(provinces())
+    ids = [f"c{index:05}" for index in range(count)]
+    appointment_defaults = {
+        "valid_from": now - dt.timedelta(days=365),
+        "recorded_at": now,
+        "recorded_by": SYSTEM.id,
+        "end_reason": "",
+    }
     people = [
         {
-            "id": one,
-            "name": f"นาย{_FIRST[at % len(_FIRST)]} {_LAST[at // 7 % len(_LAST)]} (สมมติ {at})",
-            "email": f"{one}@example.go.th",
+            "id": person_id,
+            "name": f"นาย{_FIRST[index % len(_FIRST)]} {_LAST[index // 7 % len(_LAST)]} (สมมติ {index})",
+            "email": f"{person_id}@example.go.th",
         }
-        for at, one in enumerate(ids)
+        for index, person_id in enumerate(ids)
     ]
-    holdings = [
+    appointments = [
         {
-            "person_id": one,
-            "position": group("province_strategy", homes[at % len(homes)]),
+            "person_id": person_id,
+            "position": group("province_strategy", province_codes[index % len(province_codes)]),
             "title": "นักวิเคราะห์นโยบายและแผน",
         }
-        | held
-        for at, one in enumerate(ids)
+        | appointment_defaults
+        for index, person_id in enumerate(ids)
     ]
     connection.execute(insert(Person), people)
-    connection.execute(insert(Holding), holdings)
+    connection.execute(insert(Holding), appointments)
     write_words(connection, people=ids)

@@ -1,4 +1,4 @@
-"""A report task with 100 projects that have 12 reports each, and the Progress tab of their year.
+"""Measures a report task for 100 projects with 12 reports each, and the Progress tab of their year.
 
 Requests go over HTTP to one process, as `saanphaen serve` runs it.
 """
@@ -49,17 +49,22 @@ def measure(run: Run) -> Iterator[Row]:
 
 
 def _open_task(url: str, count: int) -> tuple[str, str, int, list[int]]:
+    """Create a budget year with a report due. Return the IDs of the planner, task, year and projects."""
     with closing(open_engine(url, clock=SystemClock())) as engine:
         with engine.unit_of_work() as uow:
             people, today, week = populate(uow.session.connection(), uow.now), day_of(uow.now), dt.timedelta(weeks=1)
-            rows = [ProjectRow(f"p{at}", f"ปรับปรุงถนนสายที่ {at}", []) for at in range(count)]
+            rows = [ProjectRow(f"p{index}", f"ปรับปรุงถนนสายที่ {index}", []) for index in range(count)]
             year_id = open_year(uow, UNIT, fiscal_year(today), rows).id
             activities = activities_of(uow.session, year_id).values()
-            lines = [NewLine(one.name, 10**8, shares={one.id: 10**8}) for one in activities]
+            lines = [NewLine(activity.name, 10**8, shares={activity.id: 10**8}) for activity in activities]
             record_statement(uow, year_id, NewStatement(StatementKind.REGISTERED, today, lines))
-            ids = [one.project_id for one in activities]
-            reports = [NewReport(key, today - at * week, 50 - at, today + week) for key in ids for at in range(1, 13)]
+            project_ids = [activity.project_id for activity in activities]
+            reports = [
+                NewReport(project_id, today - weeks_ago * week, 50 - weeks_ago, today + week)
+                for project_id in project_ids
+                for weeks_ago in range(1, 13)
+            ]
             record_reports(uow, year_id, reports)
             uow.session.add(ReportSchedule(year_id=year_id, period_end=today, check_at=uow.now))
         engine.run_due()
-        return people[ROLES["planner"]][0], engine.tasks(process_id=PROGRESS_REPORT)[0].id, year_id, ids
+        return people[ROLES["planner"]][0], engine.tasks(process_id=PROGRESS_REPORT)[0].id, year_id, project_ids

@@ -1,4 +1,6 @@
-"""The grid of a plan with 500 projects and 1,500 activities: opening it, saving a column and cutting every budget.
+"""Measures the project grid: opening it, saving a column and cutting every budget.
+
+The plan has 500 projects and 1,500 activities.
 
 Requests go over HTTP to one process, as `saanphaen serve` runs it. Each round undoes its cut.
 """
@@ -35,26 +37,36 @@ def measure(run: Run) -> Iterator[Row]:
         with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
 
-            def ask(name: str, path: str, form: dict[str, str] | None, status: int = HTTPStatus.SEE_OTHER) -> str:
-                answers: list[Answer] = []
-                times[name].take(lambda: answers.append(browser.post(path, form) if form else browser.get(path)))
-                if answers[0].status != status:
-                    raise NotServed(f"Expected the status {status} of {path}, but it was {answers[0].status}.")
-                return answers[0].text
+            def timed_request(
+                name: str, path: str, form: dict[str, str] | None, status: int = HTTPStatus.SEE_OTHER
+            ) -> str:
+                responses: list[Answer] = []
+                times[name].take(lambda: responses.append(browser.post(path, form) if form else browser.get(path)))
+                if responses[0].status != status:
+                    raise NotServed(f"Expected the status {status} of {path}, but it was {responses[0].status}.")
+                return responses[0].text
 
             browser.get(f"{plan}/projects")  # compiles the templates
             for turn in range(run.size(20, 1)):
-                cells = _fields(ask("", f"{plan}/projects?sort=-total", None, HTTPStatus.OK), "//*[@data-project-grid]")
-                column = [one for one in cells if one.startswith("cell:") and one.endswith(f":{plans.FRAME.last_year}")]
-                ask("/save", f"{plan}/project-cells", cells | dict.fromkeys(column, f"{1_000_001 + turn:,}"))
-                page = ask("/preview", f"{plan}/project-changes", {"change": "cut", "percent": "10"}, HTTPStatus.OK)
-                ask("/cut", f"{plan}/project-changes", _fields(page, "//form[input/@name='token']"))
+                cells = _fields(
+                    timed_request("", f"{plan}/projects?sort=-total", None, HTTPStatus.OK), "//*[@data-project-grid]"
+                )
+                column = [
+                    field_name
+                    for field_name in cells
+                    if field_name.startswith("cell:") and field_name.endswith(f":{plans.FRAME.last_year}")
+                ]
+                timed_request("/save", f"{plan}/project-cells", cells | dict.fromkeys(column, f"{1_000_001 + turn:,}"))
+                page = timed_request(
+                    "/preview", f"{plan}/project-changes", {"change": "cut", "percent": "10"}, HTTPStatus.OK
+                )
+                timed_request("/cut", f"{plan}/project-changes", _fields(page, "//form[input/@name='token']"))
                 changes = f"{plan}/content/changes"
-                ask("/undo", changes, _fields(browser.get(changes).text, "//form[.//input/@name='first']"))
-    for name, taken in times.items():
-        yield run.row(f"project-grid{name}", taken.p95)
+                timed_request("/undo", changes, _fields(browser.get(changes).text, "//form[.//input/@name='first']"))
+    for name, timings in times.items():
+        yield run.row(f"project-grid{name}", timings.p95)
 
 
-def _fields(page: str, form: str) -> dict[str, str]:
-    values = lxml.html.fromstring(page).xpath(form)[0].form_values()
+def _fields(page: str, form_xpath: str) -> dict[str, str]:
+    values = lxml.html.fromstring(page).xpath(form_xpath)[0].form_values()
     return {name: value for name, value in values if name != "csrf_token"}

@@ -1,7 +1,7 @@
-"""Opinions sent to a server of the bench's own: a steady crowd beside an official's inbox, and a flood by scripts.
+"""Measures the submission of public opinions under steady traffic and under a flood of spam.
 
-Tickets are made here with the server's key and work of one try. The server checks them like any other, and the
-senders' arithmetic does not take its cores.
+The benchmark starts its own server. It creates form tokens with that server's key and a proof of work that takes one
+attempt. The server validates them as usual, and the senders do not compete with it for CPU time.
 """
 
 from __future__ import annotations
@@ -47,20 +47,20 @@ _TICKET: Final = re.compile(r'data-challenge="([^"]+)".*?name="form_token" value
 
 @dataclass(frozen=True, slots=True)
 class Site:
-    """A server on loopback, and the page for opinions of the one round in its database."""
+    """A server on the loopback interface, with the URL of the opinion form of its only consultation round."""
 
     engine: ProcessEngine
     port: int
     page: str
 
     def tickets(self, count: int) -> list[dict[str, str]]:
-        """Return the hidden fields of so many forms whose work is done."""
+        """Return the hidden fields of `count` forms, each with its proof of work solved."""
         with self.engine.reading() as read:
             tickets, now = Tickets(SECRET, read.session.scalars(select(Consultation.id)).one()), read.now
         return [_solved(*tickets.new(now, is_open=True, tries=range(1))) for _form in range(count)]
 
     def send(self, fields: Mapping[str, str], headers: Mapping[str, str]) -> str:
-        """Send a form on a line of its own; returns the code of its receipt, empty where there is none."""
+        """Submit a form on a new connection. Return the receipt code, or an empty string if there is none."""
         with closing(Browser(self.port, headers=headers)) as browser:
             return browser.post(self.page, fields).location.rpartition("/")[2]
 
@@ -69,14 +69,14 @@ class Site:
         with closing(Browser(self.port)) as browser:
             return _page(browser, address)
 
-    def count(self, *which: ColumnElement[bool]) -> int:
+    def count(self, *conditions: ColumnElement[bool]) -> int:
         """Count opinions in the database."""
         with self.engine.reading() as read:
-            return read.session.scalars(select(func.count(Opinion.id)).where(*which)).one()
+            return read.session.scalars(select(func.count(Opinion.id)).where(*conditions)).one()
 
 
 def measure_sending(run: Run, engine: ProcessEngine, url: str, page: str) -> Iterator[Row]:
-    """Play the crowd and then the flood against two web processes."""
+    """Measure steady traffic and then a flood, both against two web processes."""
     with product(url, processes=2, proxies=1) as server:
         site = Site(engine, server.port, page)
         yield from crowd(run, site, seconds=run.size(600, 6))
@@ -84,8 +84,13 @@ def measure_sending(run: Run, engine: ProcessEngine, url: str, page: str) -> Ite
 
 
 def crowd(run: Run, site: Site, *, seconds: int) -> Iterator[Row]:
-    """Send on the beat, whether or not earlier ones are answered; the inbox is read before, meanwhile and after."""
-    forms = [{**one, "text": f"{_WISH} {at}"} for at, one in enumerate(site.tickets(_A_SECOND * (seconds + 1)))]
+    """Send opinions at a fixed rate, and time each from the moment at which it was due.
+
+    An official loads the inbox before, during and after the traffic.
+    """
+    forms = [
+        {**ticket, "text": f"{_WISH} {index}"} for index, ticket in enumerate(site.tickets(_A_SECOND * (seconds + 1)))
+    ]
 
     def send(at: int, due: float) -> tuple[str, float]:
         time.sleep(max(0, due - time.perf_counter()))
@@ -93,50 +98,57 @@ def crowd(run: Run, site: Site, *, seconds: int) -> Iterator[Row]:
         return code, 1000 * (time.perf_counter() - due)
 
     def send_all(first: int, began: float) -> list[tuple[str, float]]:
-        return [send(at, began + at / _A_SECOND - 1) for at in range(first + _A_SECOND, len(forms), _A_SECOND)]
+        return [send(index, began + index / _A_SECOND - 1) for index in range(first + _A_SECOND, len(forms), _A_SECOND)]
 
     with closing(_official(site)) as official, ThreadPoolExecutor(_A_SECOND) as people:
         warming = list(people.map(send, range(_A_SECOND), [0] * _A_SECOND))
-        alone = _inbox(official, min(30, seconds / 2))
+        idle_inbox_ms = _inbox(official, min(30, seconds / 2))
         sending = people.map(send_all, range(_A_SECOND), [time.perf_counter()] * _A_SECOND)
-        beside = _inbox(official, seconds)
-        sent = [one for some in sending for one in some]
-        alone += _inbox(official, min(30, seconds / 2))
+        busy_inbox_ms = _inbox(official, seconds)
+        sent = [result for sender_results in sending for result in sender_results]
+        idle_inbox_ms += _inbox(official, min(30, seconds / 2))
     with site.engine.reading() as read:
-        kept = {one.text for code, _ms in (*warming, *sent) if (one := find_opinion(read.session, code))}
+        stored_texts = {
+            opinion.text for code, _ms in (*warming, *sent) if (opinion := find_opinion(read.session, code))
+        }
     yield run.row("public/send", percentile([ms for _code, ms in sent], 0.95))
-    yield run.row("public/send/lost", len({one["text"] for one in forms} - kept), unit="opinions")
-    yield run.row("public/send/inbox", percentile(beside, 0.95), percentile(alone, 0.95))
+    yield run.row("public/send/lost", len({form["text"] for form in forms} - stored_texts), unit="opinions")
+    yield run.row("public/send/inbox", percentile(busy_inbox_ms, 0.95), percentile(idle_inbox_ms, 0.95))
 
 
 def flood(run: Run, site: Site, *, posts: int) -> Iterator[Row]:
-    """Post a quarter each without form, without work, with used work and with new; a person sends among them."""
+    """Post spam, with a few genuine opinions in between, and count the posts that are handled wrongly.
+
+    The spam has four equal parts: no form token, no proof of work, a reused proof and a new proof.
+    """
     solved, until = site.tickets(posts // 4), time.monotonic() + _LONGEST_FLOOD
-    forms = [form for one in solved for form in ({}, {"form_token": one["form_token"]}, solved[0], one)]
+    forms = [form for ticket in solved for form in ({}, {"form_token": ticket["form_token"]}, solved[0], ticket)]
 
     def post(at: int) -> str:
         if time.monotonic() > until:
             raise NotServed(f"Expected {posts} answers within {_LONGEST_FLOOD} s, but there were {at}.")
         return site.send({**forms[at], "text": f"{_SPAM} {at}"}, {"User-Agent": "script"})
 
-    real = []
+    genuine_texts = []
     with ThreadPoolExecutor(4) as scripts:
-        for at, _code in enumerate(scripts.map(post, range(len(forms))), 1):
-            if at % len(solved) == 0:
-                real.append(f"ขอไฟส่องทางหน้าวัด {at} ดวง")
-                site.send({**as_a_browser(site.read(site.page)), "text": real[-1]}, {"User-Agent": "telephone"})
-    spam, listed = Opinion.text.startswith(_SPAM), site.read(f"{site.page.partition('/say')[0]}/opinions")
+        for index, _code in enumerate(scripts.map(post, range(len(forms))), 1):
+            if index % len(solved) == 0:
+                genuine_texts.append(f"ขอไฟส่องทางหน้าวัด {index} ดวง")
+                site.send(
+                    {**as_a_browser(site.read(site.page)), "text": genuine_texts[-1]}, {"User-Agent": "telephone"}
+                )
+    spam, public_list = Opinion.text.startswith(_SPAM), site.read(f"{site.page.partition('/say')[0]}/opinions")
     counts = {
         "": site.count(spam, IS_IN),
-        "/public": site.count(spam, Opinion.public_text.is_not(None)) + listed.count(_SPAM),
+        "/public": site.count(spam, Opinion.public_text.is_not(None)) + public_list.count(_SPAM),
         "/not-held": len(forms) - site.count(spam, Opinion.state == OpinionState.HELD),
-        "/real-kept-out": len(real) - site.count(Opinion.text.in_(real), IS_IN),
+        "/real-kept-out": len(genuine_texts) - site.count(Opinion.text.in_(genuine_texts), IS_IN),
     }
     yield from (run.row(f"public/hostile{name}", count, unit="opinions") for name, count in counts.items())
 
 
 def as_a_browser(page: str) -> dict[str, str]:
-    """Do the whole work that a page asks for; returns its hidden fields."""
+    """Solve a page's full proof of work as a browser would, and return the form's hidden fields."""
     ((challenge, token),) = _TICKET.findall(page)
     return _solved(token, json.loads(html.unescape(challenge)))
 
@@ -161,17 +173,17 @@ def _official(site: Site) -> Browser:
 
 
 def _inbox(official: Browser, seconds: float) -> list[float]:
-    """Read the inbox for a while, out of step with the senders; returns the ms of each time."""
-    dice, times, until = random.Random(2571), [], time.perf_counter() + seconds  # noqa: S311 - no secret
+    """Load the inbox repeatedly and return each time in ms. Random pauses keep it out of step with the senders."""
+    rng, times, until = random.Random(2571), [], time.perf_counter() + seconds  # noqa: S311 - no secret
     while (began := time.perf_counter()) < until:
         _page(official, "/tasks")
         times.append(1000 * (time.perf_counter() - began))
-        time.sleep(dice.uniform(0.02, 0.08))
+        time.sleep(rng.uniform(0.02, 0.08))
     return times
 
 
 def _page(browser: Browser, address: str) -> str:
-    answer = browser.get(address)
-    if answer.status != HTTPStatus.OK:
-        raise NotServed(f"Expected the page {address}, but the answer was {answer.status}.")
-    return answer.text
+    response = browser.get(address)
+    if response.status != HTTPStatus.OK:
+        raise NotServed(f"Expected the page {address}, but the answer was {response.status}.")
+    return response.text

@@ -1,9 +1,10 @@
-"""Words of Thai titles at 500,000 tasks: what a person finds in each of the lists by typing a few letters.
+"""Measures the search for Thai words in each task list, with 500,000 tasks.
 
-Asked for over HTTP as in `inbox`, in the same names; a row is what 95 of 100 answers for one kind of words stay below:
-one that nearly every title has, one of a province, one of a step, two words, a province or an office with a step,
-letters within a word, and one that is nowhere. `search` is the slowest row. The floor is what one has without an index
-over words: a bare SELECT that looks into every title with LIKE. A ratio below 1 is therefore what the index is worth.
+The requests go over HTTP, from the same users as in the `inbox` benchmark. Each row is the p95 for one kind of query: a
+word in nearly every title, a province, a step, two words, a province or office with a step, part of a word, and a word
+with no match. `search` is the slowest row.
+
+The baseline has no word index and scans every title with LIKE, so a ratio below 1 shows the benefit of the index.
 """
 
 from __future__ import annotations
@@ -40,33 +41,33 @@ WHERE t.name LIKE ? OR d.title LIKE ? ORDER BY t.id LIMIT 51
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Type every kind of words in every list, in random order, and beside it scan for them."""
+    """Send each kind of query to every task list in random order, alternating with the baseline's scan."""
     country = filled(run)
-    with signed_in(run, country.url, country.logins(run)) as (browsers, clock), closing(Floor(country.url)) as floor:
-        times = _measure(run, floor, browsers, clock)
+    with signed_in(run, country.url, country.logins(run)) as (browsers, clock), closing(Floor(country.url)) as baseline:
+        times = _measure(run, baseline, browsers, clock)
     rows = [run.row(f"search/{kind}", sides["product"].p95, sides["floor"].p95) for kind, sides in times.items()]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("search", slowest.value, slowest.floor)
     for suffix, figure in MOST.items():
-        own, own_floor = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
-        yield run.row(f"search{suffix}", own, own_floor)
+        product_ms, baseline_ms = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
+        yield run.row(f"search{suffix}", product_ms, baseline_ms)
     yield from rows
 
 
-def _measure(run: Run, floor: Floor, browsers: dict[str, Browser], clock: Clock) -> dict[str, dict[str, Times]]:
+def _measure(run: Run, baseline: Floor, browsers: dict[str, Browser], clock: Clock) -> dict[str, dict[str, Times]]:
     times = {kind: {"product": Times(clock=clock), "floor": Times()} for kind in _WORDS}
-    asked = [(kind, role, which) for kind in _WORDS for role in browsers for which in TaskList]
-    for kind, role, which in run.size(asked, asked[:1]):
-        page(browsers[role], which, {"q": _WORDS[kind]})
-    order = asked * run.size(5, 1)
+    searches = [(kind, role, task_list) for kind in _WORDS for role in browsers for task_list in TaskList]
+    for kind, role, task_list in run.size(searches, searches[:1]):
+        page(browsers[role], task_list, {"q": _WORDS[kind]})
+    order = searches * run.size(5, 1)
     random.Random(2573).shuffle(order)  # noqa: S311 - no secret
-    for number, (kind, role, which) in enumerate(order):
+    for number, (kind, role, task_list) in enumerate(order):
         with run.profiled():
-            times[kind]["product"].take(partial(page, browsers[role], which, {"q": _WORDS[kind]}))
-        if number % 4 == 0 or not times[kind]["floor"].wall:  # a scan takes long, and always the same
-            times[kind]["floor"].take(partial(_scan, floor, _WORDS[kind]))
+            times[kind]["product"].take(partial(page, browsers[role], task_list, {"q": _WORDS[kind]}))
+        if number % 4 == 0 or not times[kind]["floor"].wall:  # scans are slow and vary little
+            times[kind]["floor"].take(partial(_scan, baseline, _WORDS[kind]))
     return times
 
 
-def _scan(floor: Floor, words: str) -> None:
-    floor.execute(_SCAN, [f"%{words}%"] * 2).fetchall()
+def _scan(baseline: Floor, query: str) -> None:
+    baseline.execute(_SCAN, [f"%{query}%"] * 2).fetchall()

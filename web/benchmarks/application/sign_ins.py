@@ -1,8 +1,8 @@
-"""Sixty people of one office who sign in at the same moment, until each has the first page.
+"""Measures how long sixty people who sign in at the same moment wait for their first page.
 
-They send name and password together to 2 web processes as `saanphaen serve` runs them, and then ask for the page to
-which they are led. The floor is the hashing alone: as many passwords, one on each core at a time. `sign-ins/cpu` is the
-servers' processor time for one of them.
+They send their credentials to two web processes, as `saanphaen serve` runs them, and follow the redirect. The baseline
+only hashes the same number of passwords, one per core at a time. `sign-ins/cpu` is the servers' CPU time for one
+sign-in.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ if TYPE_CHECKING:
 
 PROCESSES: Final = 2
 THREADS: Final = 8
-_PASSWORD: Final = "วัดความเร็ว เช้าวันจันทร์"  # noqa: S105 - of a database that is thrown away
+_PASSWORD: Final = "วัดความเร็ว เช้าวันจันทร์"  # noqa: S105 - for a temporary database
 
 
 @dataclass(frozen=True, slots=True)
 class Office:
-    """People with accounts at one address, and what they sign in to."""
+    """A server, and the logins of the people who sign in to it from one IP address."""
 
     server: Server
     logins: Sequence[str]
@@ -44,86 +44,89 @@ class Office:
 
 @dataclass(slots=True)
 class Mornings:
-    """What sixty sign-ins at once took, each time."""
+    """The timings of several rounds of simultaneous sign-ins, with one entry per round."""
 
     medians: list[float] = field(default_factory=list)  # ms
     lasts: list[float] = field(default_factory=list)  # ms
-    cpu: list[float] = field(default_factory=list)  # ms for each
+    cpu: list[float] = field(default_factory=list)  # ms per sign-in
 
     def note(self, ended: Sequence[float], used: int) -> None:
-        """Note when each was done, and the nanoseconds of processor time of all."""
+        """Record when each sign-in finished, and the nanoseconds of CPU time that all of them used."""
         self.medians.append(median(ended))
         self.lasts.append(max(ended))
         self.cpu.append(used / 1e6 / len(ended))
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Let everybody sign in at once and hash as many passwords, in turns."""
+    """Alternate between simultaneous sign-ins and hashing the same number of passwords."""
     people = run.size(60, 8)
     if run.profile is not None:
         yield from _in_this_process(run, people)
         return
-    own, floor = Mornings(), Mornings()
-    stored = hash_password(_PASSWORD)
-    with run.database() as url, office(url, people) as there:
-        sign_in_at_once(there)  # warms up
+    product_timings, baseline_timings = Mornings(), Mornings()
+    password_hash = hash_password(_PASSWORD)
+    with run.database() as url, office(url, people) as served_office:
+        sign_in_at_once(served_office)  # warms up
         for _ in range(run.size(5, 1)):
-            used = there.server.cpu()
-            ended = sign_in_at_once(there)
-            own.note(ended, there.server.cpu() - used)
-            used = time.process_time_ns()
-            ended = _at_once([partial(is_password, stored, _PASSWORD)] * people, threads=PROCESSES)
-            floor.note(ended, time.process_time_ns() - used)
-    yield run.row("sign-ins", median(own.medians), median(floor.medians))
-    yield run.row("sign-ins/last", median(own.lasts), median(floor.lasts))
-    yield run.row("sign-ins/cpu", median(own.cpu), median(floor.cpu))
+            cpu_before = served_office.server.cpu()
+            finish_times = sign_in_at_once(served_office)
+            product_timings.note(finish_times, served_office.server.cpu() - cpu_before)
+            cpu_before = time.process_time_ns()
+            finish_times = _at_once([partial(is_password, password_hash, _PASSWORD)] * people, threads=PROCESSES)
+            baseline_timings.note(finish_times, time.process_time_ns() - cpu_before)
+    yield run.row("sign-ins", median(product_timings.medians), median(baseline_timings.medians))
+    yield run.row("sign-ins/last", median(product_timings.lasts), median(baseline_timings.lasts))
+    yield run.row("sign-ins/cpu", median(product_timings.cpu), median(baseline_timings.cpu))
 
 
 @contextmanager
 def office(url: str, people: int) -> Iterator[Office]:
-    """Serve the product to so many people."""
+    """Create accounts for the given number of people, and start a server for them."""
     with installation.installed(url) as engine:
         logins = _accounts(engine, people)
         with product(url, processes=PROCESSES, threads=THREADS) as server:
             yield Office(server, logins)
 
 
-def sign_in_at_once(there: Office) -> list[float]:
-    """Let everybody sign in at the same moment; returns after how many ms each had the first page.
+def sign_in_at_once(served_office: Office) -> list[float]:
+    """Sign everybody in at the same moment, and return the ms until each had the first page.
 
     Raises:
-        NotServed: Somebody was refused.
+        NotServed: A sign-in failed.
     """
-    browsers = [Browser(there.server.port) for _ in there.logins]
+    browsers = [Browser(served_office.server.port) for _ in served_office.logins]
     for browser in browsers:
         browser.read_token("/sign-in")
     try:
         return _at_once(
-            [partial(browser.enter, login, _PASSWORD) for browser, login in zip(browsers, there.logins, strict=True)]
+            [
+                partial(browser.enter, login, _PASSWORD)
+                for browser, login in zip(browsers, served_office.logins, strict=True)
+            ]
         )
     finally:
         for browser in browsers:
             browser.close()
 
 
-def _at_once(acts: Sequence[Callable[[], object]], *, threads: int = 0) -> list[float]:
-    """Begin all acts together, or as many as there are threads; returns after how many ms each was done."""
-    number, began = threads or len(acts), 0
+def _at_once(actions: Sequence[Callable[[], object]], *, threads: int = 0) -> list[float]:
+    """Start all actions together, or `threads` at a time, and return the ms until each finished."""
+    thread_count, began = threads or len(actions), 0
 
     def begin() -> None:
         nonlocal began
         began = time.perf_counter_ns()
 
-    def done(act: Callable[[], object]) -> float:
+    def run_action(act: Callable[[], object]) -> float:
         act()
         return (time.perf_counter_ns() - began) / 1e6
 
-    with ThreadPoolExecutor(number, initializer=Barrier(number, action=begin).wait) as pool:
-        return list(pool.map(done, acts))
+    with ThreadPoolExecutor(thread_count, initializer=Barrier(thread_count, action=begin).wait) as pool:
+        return list(pool.map(run_action, actions))
 
 
 def _in_this_process(run: Run, people: int) -> Iterator[Row]:
-    """Let one after another sign in without a server, so that the profile sees what it is made of."""
+    """Sign people in one at a time without a server, so that the profiler sees the work."""
     times = Times()
     with run.database() as url, installation.installed(url) as engine, in_this_process(url) as client:
         for login in _accounts(engine, people):
@@ -136,10 +139,12 @@ def _in_this_process(run: Run, people: int) -> Iterator[Row]:
 
 
 def _accounts(engine: ProcessEngine, people: int) -> list[str]:
-    """Give planners of so many provinces accounts; returns the names."""
-    secret, now = hash_password(_PASSWORD), SystemClock().now()
-    persons = [installation.planner(place).id for place in installation.province_codes()[:people]]
+    """Create accounts for the given number of planners, one per province, and return the logins."""
+    password_hash, now = hash_password(_PASSWORD), SystemClock().now()
+    persons = [installation.planner(province_code).id for province_code in installation.province_codes()[:people]]
     with engine.unit_of_work() as uow:
         for person in persons:
-            service.create_account(uow.session, person_id=person, login=person.lower(), password_hash=secret, now=now)
+            service.create_account(
+                uow.session, person_id=person, login=person.lower(), password_hash=password_hash, now=now
+            )
     return [person.lower() for person in persons]

@@ -1,9 +1,11 @@
-"""How long starting takes: a command, the engine, the pages, and a diagram when it is first used.
+"""Measures the start-up time of a command, the engine and the web server, and the first use of a diagram.
 
-`start/help` is `saanphaen --help`, beside an interpreter that does nothing. `start/engine` is a process that opens the
-engine with the domain on a prepared database and ends, beside one that opens a bare connection. `start` is from
-the command to the first answer, beside `bare_app`. `start/diagram` is the first look at a task of the largest shipped
-process in a fresh engine less the second, beside reading the same bytes into a tree of elements.
+`start/help` compares `saanphaen --help` with an interpreter that does nothing. `start/engine` compares a process that
+opens the engine and the planning domain on a prepared database with one that opens a plain connection. `start` is the
+time from the command to the first response, compared with the bare Flask application.
+
+`start/diagram` is the difference between a new engine's first and second query for a task of the largest shipped
+process. Its baseline parses the same XML.
 """
 
 from __future__ import annotations
@@ -35,29 +37,29 @@ _CONNECT: Final = "import sys; from engine import open_database; open_database(s
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Start everything several times, product and floor in turns."""
-    with run.database() as url, run.database(empty=True) as bare:
+    """Start everything several times, alternating between the product and the baseline."""
+    with run.database() as url, run.database(empty=True) as baseline_url:
         with installation.installed(url, "bench-approval") as engine:
             deploy_definitions(engine)
             instance = engine.start("bench-approval", installation.offices("TH-52"), "bench:start")
             (task,) = engine.tasks(instance_id=instance.id)
-        floor = ApprovalFloor(bare)
-        floor.floor.script(TABLES)
-        floor.close()
-        yield from _processes(run, url, bare)
+        baseline = ApprovalFloor(baseline_url)
+        baseline.floor.script(TABLES)
+        baseline.close()
+        yield from _processes(run, url, baseline_url)
         yield _diagram(run, url, task.id)
 
 
-def _processes(run: Run, url: str, bare: str) -> Iterator[Row]:
+def _processes(run: Run, url: str, baseline_url: str) -> Iterator[Row]:
     count = run.size(7, 1)
-    for name, own, floor in (
+    for name, product_arguments, baseline_arguments in (
         ("help", ("-m", "web.cli", "--help"), ("-c", "")),
-        ("engine", ("-c", _OPEN, url), ("-c", _CONNECT, bare)),
+        ("engine", ("-c", _OPEN, url), ("-c", _CONNECT, baseline_url)),
     ):
-        sides = {"product": _runs(own, count), "floor": _runs(floor, count)}
+        sides = {"product": _runs(product_arguments, count), "floor": _runs(baseline_arguments, count)}
         times = alternate(sides, slice_of=1, warm_up=run.size(1, 0))
         yield run.row(f"start/{name}", times["product"].median, times["floor"].median)
-    served = {"product": _serves(url, count, bare=False), "floor": _serves(bare, count, bare=True)}
+    served = {"product": _serves(url, count, bare=False), "floor": _serves(baseline_url, count, bare=True)}
     times = alternate(served, slice_of=1)
     yield run.row("start", times["product"].median, times["floor"].median)
 
@@ -68,35 +70,35 @@ def _runs(arguments: tuple[str, ...], count: int) -> Work:
 
 
 def _serves(url: str, count: int, *, bare: bool) -> Work:
-    """Serve, and stop again outside of what is timed."""
+    """Yield actions that each start a server. Stopping the server is not timed."""
     module = ("web.benchmarks.baselines.server", "--database", url, "--workers", "1", "--threads", "8")
     for _ in range(count):
         with ExitStack() as opened:
-            made = serving(module, {}, "/sign-in", processes=1) if bare else product(url, processes=1)
-            yield partial(opened.enter_context, made)
+            server = serving(module, {}, "/sign-in", processes=1) if bare else product(url, processes=1)
+            yield partial(opened.enter_context, server)
 
 
 def _diagram(run: Run, url: str, task_id: str) -> Row:
-    """Let the task be one of the largest process, and look at it in engines that know no diagram yet."""
+    """Move the task to the largest process, and query it in engines that have not loaded any diagram."""
     database = open_database(url)
     with database.begin() as connection:
         latest = "(SELECT max(id) FROM bpm_process_definition WHERE key = :process)"
         connection.execute(
-            text(f"UPDATE bpm_task SET definition_id = {latest} WHERE id = :task"),  # noqa: S608 - our own words
+            text(f"UPDATE bpm_task SET definition_id = {latest} WHERE id = :task"),  # noqa: S608 - constant SQL
             {"process": _LARGEST, "task": int(task_id)},
         )
     database.dispose()
     content = bundle(_LARGEST)[f"{_LARGEST}.bpmn"]
-    first, second, floor = Times(), Times(), Times()
+    first, second, baseline = Times(), Times(), Times()
     for _ in range(run.size(15, 3)):
         engine = open_engine(url)
         try:
-            look = partial(engine.tasks, process_id=_LARGEST)
-            engine.tasks(process_id="bench-approval")  # statements are made, diagrams are not
+            query_tasks = partial(engine.tasks, process_id=_LARGEST)
+            engine.tasks(process_id="bench-approval")  # compiles the SQL without loading a diagram
             with run.profiled():
-                first.take(look)
-            second.take(look)
-            floor.take(partial(etree.fromstring, content))
+                first.take(query_tasks)
+            second.take(query_tasks)
+            baseline.take(partial(etree.fromstring, content))
         finally:
             engine.close()
-    return run.row("start/diagram", max(first.median - second.median, 0), floor.median)
+    return run.row("start/diagram", max(first.median - second.median, 0), baseline.median)

@@ -1,9 +1,11 @@
-"""The floor of completions: the same rows by bare SQL, one transaction each.
+"""The baseline for task completions, which writes the same rows in plain SQL, one transaction each.
 
-A completion of the approval (start, task, gateway, task, end) is: SELECT of the task with its run, UPDATE of the task,
-UPDATE of the run with its data by compare-and-swap, INSERT of the next task (none after the last), two lines of audit,
-COMMIT. One of many parallel tasks opens nothing and has one line. A timer that fires is the same with its own row in
-place of the task's. No authority, no chain of hashes, no outbox: these are what the product adds.
+The approval process is start, task, gateway, task, end. A completion selects the task with its instance, updates the
+task, updates the instance's data by compare-and-swap, inserts the next task if there is one, inserts two audit entries
+and commits. Completing one of many parallel tasks creates no task and writes one audit entry. A timer that fires does
+the same work with its own row in place of the task's.
+
+The baseline omits what the product adds: permission checks, the hash chain and the outbox.
 """
 
 from __future__ import annotations
@@ -61,7 +63,10 @@ NAMES: Final = {"draft": "จัดทำร่างแผนพัฒนาจ
 
 
 class ApprovalFloor:
-    """Runs of the approval as plain rows; `clocks` adds two rows for a task that opens and two for one that ends."""
+    """Stores instances of the approval process as plain rows.
+
+    With `deadlines`, creating a task and completing a task each write two more rows.
+    """
 
     def __init__(self, url: str, *, clocks: bool = False, prepare: bool = True) -> None:
         self.floor = Floor(url)
@@ -70,49 +75,49 @@ class ApprovalFloor:
             self.floor.script(_TABLES)
 
     def close(self) -> None:
-        """Give the connection back."""
+        """Close the database connection."""
         self.floor.close()
 
     def start(self, candidate: str, variables: dict[str, object]) -> int:
-        """Begin a run and return its number."""
+        """Start an instance and return its ID."""
         now = self.now()
         with self.floor.transaction():
             data = json.dumps({"at": "draft", "variables": variables}, ensure_ascii=False)
-            key = int(self.floor.execute(_START, (now, data)).fetchone()[0])
-            self._open(key, "draft", candidate, now)
-            self.floor.execute(_TELL, (key, now, "system", "instance_started", None, "{}"))
-        return key
+            instance_id = int(self.floor.execute(_START, (now, data)).fetchone()[0])
+            self._open(instance_id, "draft", candidate, now)
+            self.floor.execute(_TELL, (instance_id, now, "system", "instance_started", None, "{}"))
+        return instance_id
 
     def open_task(self, instance_id: int) -> int:
-        """Return the number of the open task of a run."""
+        """Return the ID of an instance's open task."""
         return int(self.floor.execute(_OF, (instance_id,)).fetchone()[0])
 
     def open_tasks_of(self, candidate: str) -> list[str]:
-        """Return the numbers of the open tasks that somebody may take."""
-        wanted = "SELECT id FROM floor_task WHERE candidate = ? AND state = 'created' ORDER BY id"
-        return [str(key) for (key,) in self.floor.execute(wanted, (candidate,)).fetchall()]
+        """Return the IDs of the open tasks that a candidate may claim."""
+        query = "SELECT id FROM floor_task WHERE candidate = ? AND state = 'created' ORDER BY id"
+        return [str(task_id) for (task_id,) in self.floor.execute(query, (candidate,)).fetchall()]
 
     def start_many(self, candidates: Sequence[str]) -> list[int]:
-        """Begin a run with a task for each candidate and return the numbers of the tasks."""
+        """Start an instance with one task for each candidate, and return the task IDs."""
         now = self.now()
         with self.floor.transaction():
-            key = int(self.floor.execute(_START, (now, '{"variables": {}}')).fetchone()[0])
-            return [self._open(key, "draft", candidate, now) for candidate in candidates]
+            instance_id = int(self.floor.execute(_START, (now, '{"variables": {}}')).fetchone()[0])
+            return [self._open(instance_id, "draft", candidate, now) for candidate in candidates]
 
     def complete_one_of_many(self, task_id: int, person: str, variables: dict[str, object]) -> None:
-        """Complete one of the tasks of a run; none follows."""
-        floor, now = self.floor, self.now()
-        with floor.transaction():
-            instance, element, *_rest, version, state, text = floor.execute(_READ, (task_id,)).fetchone()
-            floor.execute(_DONE, (now, person, task_id))
-            floor.execute(_MOVE, (state, text, instance, version))
+        """Complete one of an instance's parallel tasks without creating another."""
+        connection, now = self.floor, self.now()
+        with connection.transaction():
+            instance, element, *_rest, version, state, text = connection.execute(_READ, (task_id,)).fetchone()
+            connection.execute(_DONE, (now, person, task_id))
+            connection.execute(_MOVE, (state, text, instance, version))
             details = json.dumps({"task": task_id, "variables": variables}, ensure_ascii=False)
-            floor.execute(_TELL, (instance, now, person, "task_completed", element, details))
+            connection.execute(_TELL, (instance, now, person, "task_completed", element, details))
 
     def complete(
         self, task_id: int, person: str, candidate: str, variables: dict[str, object], *, again: bool = False
     ) -> None:
-        """Complete a task; `candidate` is who may take the next one, which is the same one `again` after a return."""
+        """Complete a task and offer the next one to `candidate`. With `again`, the draft task is repeated."""
         with self.floor.transaction():
             self.advance(task_id, person, candidate, variables, again=again)
 
@@ -120,34 +125,36 @@ class ApprovalFloor:
         self, task_id: int, person: str, candidate: str, variables: dict[str, object], *, again: bool = False
     ) -> None:
         """Write what `complete` writes, in the transaction of the caller."""
-        floor, now = self.floor, self.now()
-        instance, element, _name, _state, _who, version, _run_state, text = floor.execute(_READ, (task_id,)).fetchone()
+        connection, now = self.floor, self.now()
+        instance, element, _name, _state, _candidate, version, _instance_state, text = connection.execute(
+            _READ, (task_id,)
+        ).fetchone()
         data = json.loads(text)
         data["variables"].update(variables)
-        ends = element == "sign"
-        following = "draft" if again else "sign"
-        data["at"] = None if ends else following
-        floor.execute(_DONE, (now, person, task_id))
+        is_last = element == "sign"
+        next_element = "draft" if again else "sign"
+        data["at"] = None if is_last else next_element
+        connection.execute(_DONE, (now, person, task_id))
         if self._clocks:
-            clock = floor.execute(_STOP, (now, task_id)).fetchone()[0]
-            floor.execute(_TICK, (clock, "met", now, "{}"))
-        written = json.dumps(data, ensure_ascii=False)
-        floor.execute(_MOVE, ("completed" if ends else "active", written, instance, version))
-        if not ends:
-            self._open(instance, following, candidate, now)
+            deadline_id = connection.execute(_STOP, (now, task_id)).fetchone()[0]
+            connection.execute(_TICK, (deadline_id, "met", now, "{}"))
+        data_json = json.dumps(data, ensure_ascii=False)
+        connection.execute(_MOVE, ("completed" if is_last else "active", data_json, instance, version))
+        if not is_last:
+            self._open(instance, next_element, candidate, now)
         details = json.dumps({"task": task_id, "variables": variables}, ensure_ascii=False)
-        floor.execute(_TELL, (instance, now, person, "task_completed", element, details))
-        after = "instance_completed" if ends else "task_created"
-        floor.execute(_TELL, (instance, now, person, after, None if ends else following, "{}"))
+        connection.execute(_TELL, (instance, now, person, "task_completed", element, details))
+        audit_kind = "instance_completed" if is_last else "task_created"
+        connection.execute(_TELL, (instance, now, person, audit_kind, None if is_last else next_element, "{}"))
 
     def _open(self, instance: int, element: str, candidate: str, now: str | dt.datetime) -> int:
         task = self.floor.execute(_OPEN, (instance, element, NAMES[element], candidate, now)).fetchone()[0]
         if self._clocks:
-            clock = self.floor.execute(_WIND, (task, now, now, candidate)).fetchone()[0]
-            self.floor.execute(_TICK, (clock, "opened", now, "{}"))
+            deadline_id = self.floor.execute(_WIND, (task, now, now, candidate)).fetchone()[0]
+            self.floor.execute(_TICK, (deadline_id, "opened", now, "{}"))
         return int(task)
 
     def now(self) -> str | dt.datetime:
-        """Return the present moment as the driver takes it."""
+        """Return the current time in the form that the database driver accepts."""
         now = SystemClock().now()
         return now.isoformat(" ") if self.floor.is_sqlite else now

@@ -1,4 +1,7 @@
-"""The floor of content: the same rows read, written, copied and hashed by bare SQL, and nothing understood of them."""
+"""The baseline for plan content, which reads, writes, copies and hashes the same rows in plain SQL.
+
+It does not interpret or validate the content.
+"""
 
 from __future__ import annotations
 
@@ -29,19 +32,19 @@ class ContentFloor(Floor):
         self.execute(f"SELECT o.body {_OF_PLAN} AND o.kind = ? ORDER BY o.position LIMIT 50", (plan, kind)).fetchall()
 
     def like(self, plan: str | None, typed: str) -> None:
-        """Look into every project of a plan, or every sealed one, for exactly what is typed."""
+        """Scan a plan's projects for an exact substring, or all sealed projects if `plan` is None."""
         if plan is None:
             self.execute("SELECT count(*) FROM content_project WHERE name LIKE ?", (f"%{typed}%",)).fetchall()
         else:
-            wanted = f"SELECT count(*) {_OF_PLAN} AND o.kind = 'project' AND o.body LIKE ?"
-            self.execute(wanted, (plan, f"%{typed}%")).fetchall()
+            query = f"SELECT count(*) {_OF_PLAN} AND o.kind = 'project' AND o.body LIKE ?"
+            self.execute(query, (plan, f"%{typed}%")).fetchall()
 
     def save(self, plan: str, uid: str) -> None:
-        """Read an object, and write it with a line of the log."""
+        """Read an object, and write it with an entry in the change log."""
         with self.transaction():
             (body,) = self.execute(f"SELECT o.body {_OF_PLAN} AND o.uid = ?", (plan, uid)).fetchone()
-            written = "INSERT INTO floor_object VALUES (?, ?, ?) ON CONFLICT (plan, uid) DO UPDATE SET body = ?"
-            self.execute(written, ("", uid, body, body))
+            upsert = "INSERT INTO floor_object VALUES (?, ?, ?) ON CONFLICT (plan, uid) DO UPDATE SET body = ?"
+            self.execute(upsert, ("", uid, body, body))
             self.execute("INSERT INTO floor_change (plan, uid, body) VALUES (?, ?, ?)", (plan, uid, body))
 
     def fix(self, plan: str) -> None:
@@ -52,7 +55,7 @@ class ContentFloor(Floor):
                 self.execute(f"INSERT INTO {table} (plan, uid, body) {projects}", (f"fixed {plan}", plan))
 
     def copy(self, source: str, plan: str) -> None:
-        """Copy the rows of a plan, each with a line of the log."""
+        """Copy the rows of a plan, each with an entry in the change log."""
         with self.transaction():
             for table in ("floor_object", "floor_change"):
                 self.execute(
@@ -60,7 +63,7 @@ class ContentFloor(Floor):
                 )
 
     def seal(self, plan: str) -> None:
-        """Keep the rows of a plan as one text with its hash."""
+        """Store the rows of a plan as one JSON document with its hash."""
         with self.transaction():
             rows = self.execute(f"SELECT o.uid, o.body {_OF_PLAN}", (plan,)).fetchall()
             file = orjson.dumps({uid: orjson.Fragment(body) for uid, body in rows})
@@ -68,7 +71,7 @@ class ContentFloor(Floor):
             self.execute("INSERT INTO floor_file VALUES (?, ?, ?)", (plan, sha256, file.decode()))
 
     def compare(self, plan: str, other: str) -> list[str]:
-        """Read two such texts, and return the uids whose objects differ."""
-        found = self.execute("SELECT body FROM floor_file WHERE plan IN (?, ?)", (plan, other)).fetchall()
-        one, two = (orjson.loads(body) for (body,) in found)
-        return [uid for uid in one | two if one.get(uid) != two.get(uid)]
+        """Read two documents that `seal` stored, and return the UIDs of the objects that differ."""
+        rows = self.execute("SELECT body FROM floor_file WHERE plan IN (?, ?)", (plan, other)).fetchall()
+        first_objects, second_objects = (orjson.loads(body) for (body,) in rows)
+        return [uid for uid in first_objects | second_objects if first_objects.get(uid) != second_objects.get(uid)]

@@ -1,4 +1,4 @@
-"""The floor of timers: an indexed table of due moments, one transaction a firing."""
+"""The baseline for timers, with an indexed table of due times and one transaction for each timer that fires."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ _TELL: Final = "INSERT INTO floor_audit (instance_id, at, kind, details) VALUES 
 
 
 class TimerFloor:
-    """Runs that wait, as plain rows."""
+    """Stores instances that wait for timers as plain rows."""
 
     def __init__(self, url: str) -> None:
         self._floor = Floor(url)
@@ -56,45 +56,45 @@ class TimerFloor:
         self._runs = 0
 
     def close(self) -> None:
-        """Give the connection back."""
+        """Close the database connection."""
         self._floor.close()
 
     def fill(self, waiting: int, due: int, moments: list[dt.datetime]) -> None:
-        """Bring the waiting timers to a number; equal parts of what is `due` fall due at the moments."""
-        far = self._write(moments[-1] + dt.timedelta(days=400))
+        """Add timers until there are `waiting` in total. `due` of them are spread evenly over `moments`."""
+        far_future = self._write(moments[-1] + dt.timedelta(days=400))
         with self._floor.transaction():
             if not self._runs:
                 self._runs = waiting
                 self._floor.execute(_FILL, (waiting, _DATA))
-            each = due // len(moments)
-            for nth, moment in enumerate(moments if due else ()):
-                self._floor.execute(_WAIT, (each, nth * each, self._runs, self._write(moment)))
-            self._floor.execute(_WAIT, (waiting - self._waiting - due, due, self._runs, far))
+            per_moment = due // len(moments)
+            for index, moment in enumerate(moments if due else ()):
+                self._floor.execute(_WAIT, (per_moment, index * per_moment, self._runs, self._write(moment)))
+            self._floor.execute(_WAIT, (waiting - self._waiting - due, due, self._runs, far_future))
         self._waiting = waiting
         if not self._floor.is_sqlite:
             self._floor.execute("VACUUM ANALYZE")
 
     def look(self, now: dt.datetime) -> None:
-        """Ask what is due, and when the next will be."""
+        """Query the timers that are due, and the next due time."""
         self._floor.execute(_FIND, (self._write(now),)).fetchall()
         self._floor.execute(_NEXT).fetchone()
 
     def fire_due(self, now: dt.datetime) -> None:
-        """Fire what is due, in pages, each timer in its own transaction."""
+        """Fire the due timers, fetching them in batches and using one transaction for each timer."""
         moment = self._write(now)
-        while found := self._floor.execute(_FIND, (moment,)).fetchall():
-            for (timer,) in found:
+        while due_timers := self._floor.execute(_FIND, (moment,)).fetchall():
+            for (timer,) in due_timers:
                 self._fire(timer, moment)
 
     def _fire(self, timer: int, now: str | dt.datetime) -> None:
-        floor = self._floor
-        with floor.transaction():
-            instance, version, data = floor.execute(_READ, (timer,)).fetchone()
-            floor.execute(_FIRED, (timer,))
-            floor.execute(_MOVE, (data.replace("wait", "draft"), instance, version))
-            floor.execute(_OPEN, (instance, NAMES["draft"], "province_strategy@TH-52", now))
-            floor.execute(_TELL, (instance, now, "timer_fired"))
-            floor.execute(_TELL, (instance, now, "task_created"))
+        connection = self._floor
+        with connection.transaction():
+            instance, version, data = connection.execute(_READ, (timer,)).fetchone()
+            connection.execute(_FIRED, (timer,))
+            connection.execute(_MOVE, (data.replace("wait", "draft"), instance, version))
+            connection.execute(_OPEN, (instance, NAMES["draft"], "province_strategy@TH-52", now))
+            connection.execute(_TELL, (instance, now, "timer_fired"))
+            connection.execute(_TELL, (instance, now, "task_created"))
 
     def _write(self, moment: dt.datetime) -> str | dt.datetime:
         return moment.isoformat(" ") if self._floor.is_sqlite else moment

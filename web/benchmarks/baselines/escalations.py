@@ -1,4 +1,7 @@
-"""The floor of ladders: an indexed table of moments, messages and lines as plain rows, 200 clocks a transaction."""
+"""The baseline for escalations, which writes notifications and events as plain rows.
+
+It finds deadlines through an index on their next reminder time, and handles 200 in one transaction.
+"""
 
 from __future__ import annotations
 
@@ -30,18 +33,18 @@ _FACTS: Final = '{"task_id": "1", "name": "ยกร่างแผนพัฒ�
 
 
 class LadderFloor:
-    """Due dates with a next moment, as plain rows."""
+    """Stores deadlines and their next reminder times as plain rows."""
 
     def __init__(self, url: str) -> None:
         self._floor = Floor(url)
         self._floor.script(_TABLES)
 
     def close(self) -> None:
-        """Give the connection back."""
+        """Close the database connection."""
         self._floor.close()
 
     def fill(self, waiting: int, due: int, moments: list[dt.datetime]) -> None:
-        """Let so many wait; equal parts of what is `due` have their moment."""
+        """Insert `waiting` deadlines. The reminders of `due` of them are spread evenly over `moments`."""
         with self._floor.transaction():
             for moment in moments:
                 self._floor.execute(_FILL, (due // len(moments), self._write(moment)))
@@ -50,15 +53,18 @@ class LadderFloor:
             self._floor.execute("VACUUM ANALYZE")
 
     def climb(self, now: dt.datetime) -> None:
-        """Tell what is due, in batches."""
+        """Write the reminders that are due, in batches."""
         moment, later = self._write(now), self._write(now + dt.timedelta(days=4))
-        while found := self._floor.execute(_FIND, (moment,)).fetchall():
+        while deadlines := self._floor.execute(_FIND, (moment,)).fetchall():
             with self._floor.transaction():
                 self._floor.many(
-                    _TELL, [("somebody", f"clock:{clock}:{rung}", _FACTS, moment) for clock, rung in found]
+                    _TELL,
+                    [("somebody", f"clock:{deadline_id}:{level}", _FACTS, moment) for deadline_id, level in deadlines],
                 )
-                self._floor.many(_NOTE, [(clock, moment, '{"somebody": "owner"}') for clock, _rung in found])
-                self._floor.many(_NEXT, [(-1, later, clock) for clock, _rung in found])
+                self._floor.many(
+                    _NOTE, [(deadline_id, moment, '{"somebody": "owner"}') for deadline_id, _level in deadlines]
+                )
+                self._floor.many(_NEXT, [(-1, later, deadline_id) for deadline_id, _level in deadlines])
 
     def _write(self, moment: dt.datetime) -> str | dt.datetime:
         return moment.isoformat(" ") if self._floor.is_sqlite else moment

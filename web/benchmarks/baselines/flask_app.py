@@ -1,8 +1,9 @@
-"""The floor of requests: a bare Flask application with bare SQL that does what the product does for a completion.
+"""The baseline for HTTP requests: a bare Flask application that completes tasks in plain SQL.
 
-For each: the session's row and person, the form's token, the two fields checked, then in one transaction the key
-against repetition, the office of the person and what `ApprovalFloor` writes, the draft dropped; after it what comes
-next, for the message, and the next task of the person's list, to go on to. `web.benchmarks.baselines.server` serves it.
+Like the product, each request loads the session and its user, checks the CSRF token and validates two fields. One
+transaction then stores an idempotency key, checks the user's position, writes the rows of `ApprovalFloor` and deletes
+the draft. Finally the view reads the following steps for its message, and redirects to the user's next task.
+`web.benchmarks.baselines.server` serves the application.
 """
 
 from __future__ import annotations
@@ -41,26 +42,26 @@ _PAGE: Final = '<meta name="csrf-token" content="{{ csrf_token() }}">'
 
 
 def create_app(url: str) -> Flask:
-    """Make the application; as in the product, a request gets the connection that was used last."""
+    """Create the application. As in the product, a request gets the most recently used connection."""
     app = Flask(__name__)
     app.config.update(SECRET_KEY="k" * 48, SESSION_COOKIE_HTTPONLY=True)
     CSRFProtect(app)
-    free: list[ApprovalFloor] = []
+    idle_stores: list[ApprovalFloor] = []
 
-    def rows() -> ApprovalFloor:
+    def acquire_store() -> ApprovalFloor:
         try:
-            found = free.pop()
+            store = idle_stores.pop()
         except IndexError:
-            found = ApprovalFloor(url, prepare=False)
-        g.rows = found
-        return found
+            store = ApprovalFloor(url, prepare=False)
+        g.rows = store
+        return store
 
     @app.teardown_request
     def give_back(_error: BaseException | None) -> None:
         if "rows" in g:
-            free.append(g.pop("rows"))
+            idle_stores.append(g.pop("rows"))
 
-    app.extensions["connections"] = free
+    app.extensions["connections"] = idle_stores
 
     @app.get("/")
     @app.get("/sign-in")
@@ -70,7 +71,7 @@ def create_app(url: str) -> Flask:
     @app.post("/sign-in")
     def sign_in() -> Response:
         token = secrets.token_urlsafe(32)
-        store = rows()
+        store = acquire_store()
         with store.floor.transaction():
             store.floor.execute(
                 "INSERT INTO bare_session VALUES (?, ?, ?)", (token, request.form["login"], store.now())
@@ -80,7 +81,7 @@ def create_app(url: str) -> Flask:
 
     @app.post("/tasks/<int:task_id>/complete")
     def complete(task_id: int) -> Response:
-        store = rows()
+        store = acquire_store()
         person = store.floor.execute(_WHO, (session.get("token", ""),)).fetchone()
         if person is None:
             abort(401)
@@ -89,10 +90,12 @@ def create_app(url: str) -> Flask:
             abort(422)
         values: dict[str, object] = {"comment": comment, "approved": request.form.get("v:approved") == "1"}
         _finish(store, task_id, str(person[0]), values)
-        steps = ", ".join(f"{name} ({who})" for name, who in store.floor.execute(_FOLLOWING, (task_id,)).fetchall())
+        steps = ", ".join(
+            f"{name} ({candidate})" for name, candidate in store.floor.execute(_FOLLOWING, (task_id,)).fetchall()
+        )
         flash(f"Finished {task_id}. Next: {steps}.")
-        following = store.floor.execute(_NEXT, (person[0],)).fetchone()
-        return redirect(f"/tasks/{following[0]}" if following else "/", code=HTTPStatus.SEE_OTHER)
+        next_task = store.floor.execute(_NEXT, (person[0],)).fetchone()
+        return redirect(f"/tasks/{next_task[0]}" if next_task else "/", code=HTTPStatus.SEE_OTHER)
 
     return app
 

@@ -1,7 +1,7 @@
-"""The yardstick: SpiffWorkflow as its examples use it, the whole run as one JSON text through an ORM session.
+"""A baseline that uses SpiffWorkflow as its examples do, storing each instance as one JSON document.
 
-Each completion loads the text with the specification in it, runs, writes the text back and commits; task rows and
-audit lines are mapped objects. No authority, no chain of hashes, no outbox: it does less than the product does.
+Each completion loads the document, which includes the process specification, runs it, writes it back and commits. Tasks
+and audit entries are ORM objects. Unlike the product, it has no permission checks, hash chain or outbox.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ class _Audit(_Base):
 
 
 class NaivePeer:
-    """Runs of the approval, each a text in a table."""
+    """Runs the approval process, with each instance stored as JSON in one row."""
 
     def __init__(self, url: str) -> None:
         self._database = open_database(url)
@@ -71,11 +71,11 @@ class NaivePeer:
         self._serializer = BpmnWorkflowSerializer()
 
     def close(self) -> None:
-        """Give the connections back."""
+        """Close the database connections."""
         self._database.dispose()
 
     def start(self, variables: dict[str, object]) -> int:
-        """Begin a run and return its number."""
+        """Start an instance and return its ID."""
         workflow = BpmnWorkflow(self._spec)
         workflow.data.update(variables)
         workflow.do_engine_steps()
@@ -88,10 +88,10 @@ class NaivePeer:
             return instance.id
 
     def open_task(self, instance_id: int) -> int:
-        """Return the number of the open task of a run."""
+        """Return the ID of an instance's open task."""
         with Session(self._database) as session:
-            wanted = select(_Task.id).where(_Task.instance_id == instance_id, _Task.state == "open")
-            return session.scalars(wanted).one()
+            query = select(_Task.id).where(_Task.instance_id == instance_id, _Task.state == "open")
+            return session.scalars(query).one()
 
     def complete(self, task_id: int, variables: dict[str, object]) -> None:
         """Complete a task in one transaction: load, run, write, commit."""
@@ -118,7 +118,7 @@ class NaivePeer:
 
 
 class PlainLibrary:
-    """Plain SpiffWorkflow in memory: files parsed once, a process of them run to its end again and again."""
+    """Runs a process in memory with plain SpiffWorkflow. The files are parsed only once."""
 
     def __init__(self, files: Mapping[str, bytes], process: str) -> None:
         parser = BpmnParser()
@@ -128,10 +128,10 @@ class PlainLibrary:
         self._inner = parser.get_subprocess_specs(process)
 
     def once(self) -> None:
-        """Run it to its end.
+        """Run one instance to its end.
 
         Raises:
-            RuntimeError: It is not over.
+            RuntimeError: The instance did not complete.
         """
         workflow = BpmnWorkflow(self._spec, self._inner)
         workflow.do_engine_steps()

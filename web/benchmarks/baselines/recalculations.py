@@ -1,4 +1,4 @@
-"""The floor of recounts: the rows of moved due dates written many at a time, each line hashed over the one before."""
+"""The baseline for recalculating due dates, which writes batches of rows with hash-chained audit entries."""
 
 from __future__ import annotations
 
@@ -41,11 +41,11 @@ class RecountFloor:
         self._floor.script(_TABLES)
 
     def close(self) -> None:
-        """Give the connection back."""
+        """Close the database connection."""
         self._floor.close()
 
     def fill(self, waiting: int) -> None:
-        """Let so many wait."""
+        """Insert `waiting` instances, each with a task and a deadline."""
         with self._floor.transaction():
             for statement, value in zip(_FILL, (b"\0" * 32, _OLD, _OLD), strict=True):
                 self._floor.execute(f"{_NUMBERS} {statement}", (waiting, value))
@@ -53,16 +53,19 @@ class RecountFloor:
             self._floor.execute("VACUUM ANALYZE")
 
     def move(self) -> None:
-        """Move all of them, in batches."""
-        last = 0
-        while found := self._floor.execute(_READ, (last,)).fetchall():
-            last = found[-1][0]
-            lines = [(run, _DETAILS, hashlib.sha256(head + _DETAILS.encode()).digest()) for _, run, head in found]
-            tasks = [(_NEW, task) for task, _run, _head in found]
+        """Move every due date by one day, in batches."""
+        last_task_id = 0
+        while batch := self._floor.execute(_READ, (last_task_id,)).fetchall():
+            last_task_id = batch[-1][0]
+            audit_entries = [
+                (instance_id, _DETAILS, hashlib.sha256(head + _DETAILS.encode()).digest())
+                for _, instance_id, head in batch
+            ]
+            tasks = [(_NEW, task) for task, _instance_id, _head in batch]
             with self._floor.transaction():
                 self._floor.many("UPDATE floor_task SET due = ? WHERE id = ?", tasks)
-                self._floor.many("INSERT INTO floor_line (run_id, details, hash) VALUES (?, ?, ?)", lines)
-                heads = [(head, run) for run, _details, head in lines]
+                self._floor.many("INSERT INTO floor_line (run_id, details, hash) VALUES (?, ?, ?)", audit_entries)
+                heads = [(head, instance_id) for instance_id, _details, head in audit_entries]
                 self._floor.many("UPDATE floor_run SET version = version + 1, head = ? WHERE id = ?", heads)
                 self._floor.many("UPDATE floor_clock SET due = ?, next_at = '2027-01-05' WHERE id = ?", tasks)
                 moved = [(task, _OLD, _NEW) for _new, task in tasks]

@@ -1,4 +1,7 @@
-"""The bench's bare application under the server of the product; run as `python -m web.benchmarks.baselines.server`."""
+"""Serves the baseline Flask application with the product's web server.
+
+Run it as `python -m web.benchmarks.baselines.server`.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +21,7 @@ from web.cli.serve.processes import run_processes
 @click.option("--socket", "door", type=int, required=True)
 def main(*, database: str, workers: int, threads: int, door: int) -> None:
     """Serve until a signal."""
+    # `door` is the file descriptor of the inherited listening socket.
     listener = socket.socket(fileno=door)
     run_processes(lambda: nullcontext(create_app(database)), listener, database, workers=workers, threads=threads)
 

@@ -1,4 +1,4 @@
-"""The floor of lists: the rows that a page shows, by one bare SELECT on the product's own tables and indexes."""
+"""The baseline for task lists, which reads a page with one SELECT on the product's tables and indexes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _LISTS: Final = {
     TaskList.TAKEABLE: f"{_OPEN} AND t.assignee IS NULL AND {_TAKEABLE}",
     TaskList.TO_DO: f"{_OPEN} AND (t.assignee = ? OR t.assignee IS NULL AND {_TAKEABLE})",
     TaskList.WAITING: (
-        f"{_OPEN} AND t.assignee <> ? AND t.business_key IN"  # noqa: S608 - our own words
+        f"{_OPEN} AND t.assignee <> ? AND t.business_key IN"  # noqa: S608 - constant SQL
         " (SELECT business_key FROM bpm_task WHERE state = 'completed' AND completed_by = ?)"
     ),
     TaskList.DONE: "t.state = 'completed' AND t.completed_by = ?",
@@ -25,18 +25,18 @@ _ROWS: Final = 51
 
 
 class InboxFloor:
-    """One connection that reads pages."""
+    """Reads pages of task lists through one connection."""
 
     def __init__(self, url: str) -> None:
         self._floor = Floor(url)
         self._like = "LIKE" if self._floor.is_sqlite else "ILIKE"
 
     def close(self) -> None:
-        """Give the connection back."""
+        """Close the database connection."""
         self._floor.close()
 
     def page(self, which: TaskList, person: str, group: str, query: Mapping[str, str]) -> int:
-        """Read the rows of a page; returns how many."""
+        """Read the rows of a page and return their number."""
         conditions = [_LISTS[which]]
         values: list[object] = [person]
         if which is TaskList.TAKEABLE:
@@ -54,8 +54,8 @@ class InboxFloor:
         if query.get("due") in {"overdue", "came_late"}:
             conditions.append("t.due_at < ?")
             values.append(self._write(SystemClock().now()))
-        moment = "t.ended_at DESC, t.id DESC" if which is TaskList.DONE else "t.due_at, t.id"
-        statement = f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {moment} LIMIT {_ROWS}"  # noqa: S608
+        ordering = "t.ended_at DESC, t.id DESC" if which is TaskList.DONE else "t.due_at, t.id"
+        statement = f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {ordering} LIMIT {_ROWS}"  # noqa: S608
         return len(self._floor.execute(statement, values).fetchall())
 
     def _write(self, moment: dt.datetime) -> str | dt.datetime:

@@ -14,30 +14,33 @@ from web.benchmarks.workloads import installation
 
 
 def main() -> None:
-    """Complete so many tasks; write the resident bytes after the warm-up, now and then, and at the end."""
+    """Complete tasks, and print the resident bytes after the warm-up, at intervals and at the end."""
     parser = argparse.ArgumentParser(prog="python -m web.benchmarks.engine.completing")
     parser.add_argument("--database", required=True)
     parser.add_argument("--warm-up", type=int, required=True)
     parser.add_argument("--count", type=int, required=True)
     options = parser.parse_args()
-    held: list[int] = []
+    samples: list[int] = []
     with installation.installed(options.database, "bench-approval") as engine:
         codes = installation.province_codes()
         for number in range((options.warm_up + options.count) // 2 + 1):
-            done = 2 * number
-            if done >= options.warm_up and (done - options.warm_up) % max(2, options.count // 20) == 0:
-                held.append(_resident())
-            place = codes[number % len(codes)]
-            instance = engine.start("bench-approval", installation.offices(place), f"bench:memory:{number}")
-            for actor in (installation.planner(place), installation.governor(place)):
+            completed_count = 2 * number
+            if (
+                completed_count >= options.warm_up
+                and (completed_count - options.warm_up) % max(2, options.count // 20) == 0
+            ):
+                samples.append(_resident())
+            province_code = codes[number % len(codes)]
+            instance = engine.start("bench-approval", installation.offices(province_code), f"bench:memory:{number}")
+            for actor in (installation.planner(province_code), installation.governor(province_code)):
                 (task,) = engine.tasks(instance_id=instance.id)
                 engine.complete(task.id, SUBMITTED, actor)
-    held.append(_resident())
-    json.dump(held, sys.stdout)
+    samples.append(_resident())
+    json.dump(samples, sys.stdout)
 
 
 def _resident() -> int:
-    gc.collect()  # what is garbage already is no growth
+    gc.collect()  # uncollected garbage must not count as growth
     return int(psutil.Process().memory_info().rss)
 
 

@@ -1,8 +1,10 @@
-"""W1: a completion among 200 waiting runs of the approval, in random order, through the engine's door.
+"""Measures task completions through the engine's API, in random order among 200 waiting instances.
 
-Inside the transaction: the policy of authority, the chained history, three kinds of events in the outbox, the
-listeners of the domain. The floor is `ApprovalFloor`. `completion/clocks` is the same with due dates, whose clocks
-the product keeps (two rows more for a task that opens, two for one that ends); its floor writes those too.
+Each transaction includes the permission check, the hash-chained history, three kinds of outbox events and the domain's
+listeners. The baseline is `ApprovalFloor`.
+
+`completion/clocks` adds due dates. The product and the baseline then write two more rows when a task is created, and
+two more when it ends.
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ _SEED: Final = 2570
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Measure the product beside the floor."""
+    """Measure completions against the baseline, without and with due dates."""
     yield from rows(run, "completion", _rounds(run, "bench-approval", clocks=False))
     yield from list(rows(run, "completion/clocks", _rounds(run, "bench-approval-due", clocks=True)))[:1]
 
@@ -38,21 +40,21 @@ def measure(run: Run) -> Iterator[Row]:
 def _rounds(run: Run, process: str, *, clocks: bool) -> list[dict[str, Times]]:
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, process) as engine,
-        closing(ApprovalFloor(bare, clocks=clocks)) as floor,
+        closing(ApprovalFloor(baseline_url, clocks=clocks)) as baseline,
     ):
-        return [_round(run, engine, floor, process, number) for number in range(run.size(3, 1))]
+        return [_round(run, engine, baseline, process, round_number) for round_number in range(run.size(3, 1))]
 
 
 def rows(run: Run, name: str, rounds: list[dict[str, Times]], side: str = "product") -> Iterator[Row]:
-    """Return the lines of one side beside the floor: each the median of the rounds."""
+    """Yield the results of one side against the baseline. Each figure is the median of the rounds."""
 
-    def middle(of: str, figure: Callable[[Times], float]) -> float:
-        return median(figure(one[of]) for one in rounds)
+    def median_of_rounds(of: str, figure: Callable[[Times], float]) -> float:
+        return median(figure(round_times[of]) for round_times in rounds)
 
     for suffix, unit, figure in _FIGURES:
-        yield run.row(name + suffix, middle(side, figure), middle("floor", figure), unit)
+        yield run.row(name + suffix, median_of_rounds(side, figure), median_of_rounds("floor", figure), unit)
 
 
 _FIGURES: Final[tuple[tuple[str, str, Callable[[Times], float]], ...]] = (
@@ -64,44 +66,46 @@ _FIGURES: Final[tuple[tuple[str, str, Callable[[Times], float]], ...]] = (
 )
 
 
-def order_of(instances: int, number: int) -> list[int]:
-    """Return in which order the tasks of all runs are completed: two of each run, at random."""
-    order = [index for index in range(instances) for _ in range(2)]
+def order_of(instance_count: int, number: int) -> list[int]:
+    """Return the instance indexes in random order. Each occurs twice, once for each of its tasks."""
+    order = [index for index in range(instance_count) for _ in range(2)]
     random.Random(_SEED + number).shuffle(order)  # noqa: S311 - no secret
     return order
 
 
-def floor_work(floor: ApprovalFloor, instances: int, number: int) -> Work:
-    """Start the runs, then complete their tasks one by one."""
+def floor_work(baseline: ApprovalFloor, instance_count: int, number: int) -> Work:
+    """Start the baseline's instances, then yield the completion of each task."""
     codes = installation.province_codes()
-    places = [codes[index % len(codes)] for index in range(instances)]
-    keys = [floor.start(f"planners@{place}", {"unit": place}) for place in places]
-    for index in order_of(instances, number):
-        task = floor.open_task(keys[index])
-        place = places[index]
-        yield partial(floor.complete, task, f"person-{place}", f"governor@{place}", SUBMITTED)
+    provinces = [codes[index % len(codes)] for index in range(instance_count)]
+    instance_ids = [baseline.start(f"planners@{province}", {"unit": province}) for province in provinces]
+    for index in order_of(instance_count, number):
+        task = baseline.open_task(instance_ids[index])
+        province = provinces[index]
+        yield partial(baseline.complete, task, f"person-{province}", f"governor@{province}", SUBMITTED)
 
 
-def _round(run: Run, engine: ProcessEngine, floor: ApprovalFloor, process: str, number: int) -> dict[str, Times]:
-    instances = run.size(200, 30)
+def _round(
+    run: Run, engine: ProcessEngine, baseline: ApprovalFloor, process: str, round_number: int
+) -> dict[str, Times]:
+    instance_count = run.size(200, 30)
     sides = {
-        "product": _product_work(engine, process, instances, number),
-        "floor": floor_work(floor, run.size(500, 30), number),
+        "product": _product_work(engine, process, instance_count, round_number),
+        "floor": floor_work(baseline, run.size(500, 30), round_number),
     }
     return alternate(sides, slice_of=_SLICE, warm_up=_SLICE, around={"product": run.profiled})
 
 
-def _product_work(engine: ProcessEngine, process: str, instances: int, number: int) -> Work:
+def _product_work(engine: ProcessEngine, process: str, instance_count: int, round_number: int) -> Work:
     codes = installation.province_codes()
-    places = [codes[index % len(codes)] for index in range(instances)]
-    runs = [
-        engine.start(process, installation.offices(place), f"bench:{number}:{index}").id
-        for index, place in enumerate(places)
+    provinces = [codes[index % len(codes)] for index in range(instance_count)]
+    instance_ids = [
+        engine.start(process, installation.offices(province), f"bench:{round_number}:{index}").id
+        for index, province in enumerate(provinces)
     ]
     actors = [installation.planner, installation.governor]
-    steps = [0] * instances
-    for index in order_of(instances, number):
-        (task,) = engine.tasks(instance_id=runs[index])
-        actor = actors[steps[index]](places[index])
+    steps = [0] * instance_count
+    for index in order_of(instance_count, round_number):
+        (task,) = engine.tasks(instance_id=instance_ids[index])
+        actor = actors[steps[index]](provinces[index])
         steps[index] += 1
         yield partial(engine.complete, task.id, SUBMITTED, actor)

@@ -1,7 +1,8 @@
-"""Decision tables a second: 20 rules over three inputs, whose sixteenth matches.
+"""Measures evaluations per second of a decision table with 20 rules and three inputs.
 
-The floor asks Python's own `eval` the same conditions, compiled before, rule by rule. More is better; the ratio is
-product to floor. `/compile` is reading and checking the file, once, beside the same bytes read into a tree.
+The sixteenth rule matches. The baseline evaluates the same conditions, precompiled, with Python's `eval`. The ratio is
+product to baseline, so higher is better. `decision/compile` compares reading and validating the file with only parsing
+its XML.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ class Undecided(Exception):
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Make the decision, product and floor in turns; no store is asked, so that one of them tells it."""
+    """Alternate between the product and the baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
     content = _file()
@@ -47,22 +48,23 @@ def measure(run: Run) -> Iterator[Row]:
     rules = [
         (
             compile(
-                f'kind in ("road", "water") and {100 * n} <= amount < {100 * n + 100} and region == "NORTH"',
+                f'kind in ("road", "water") and {100 * index} <= amount < {100 * index + 100} and region == "NORTH"',
                 "r",
                 "eval",
             ),
-            n,
+            index,
         )
-        for n in range(_RULES)
+        for index in range(_RULES)
     ]
 
-    def floor() -> Any:
-        matched = [n for code, n in rules if eval(code, {}, _INPUTS)]  # noqa: S307 - the floor is Python's own
+    def baseline() -> Any:
+        # the baseline is Python's eval
+        matched = [index for code, index in rules if eval(code, {}, _INPUTS)]  # noqa: S307
         return matched[0] if len(matched) == 1 else None
 
-    if product() != floor():
-        raise Undecided(f"{product()} is not {floor()}")
-    yield per_second(run, "decision", product, floor, _AT_ONCE)
+    if product() != baseline():
+        raise Undecided(f"{product()} is not {baseline()}")
+    yield per_second(run, "decision", product, baseline, _AT_ONCE)
     sides: dict[str, Work] = {
         "product": iter([partial(read_decisions, {"bench.dmn": content}, Limits())] * run.size(30, 2)),
         "floor": iter([partial(etree.fromstring, content, _PARSER)] * run.size(30, 2)),

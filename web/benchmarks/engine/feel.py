@@ -1,7 +1,7 @@
-"""Expressions a second, one after another, each compiled before: what conditions of diagrams cost.
+"""Measures evaluations per second of precompiled FEEL expressions.
 
-`feel` is a typical condition of a diagram; the floor is the same test in Python, compiled before and given to `eval`.
-More is better; the ratio is product to floor.
+`feel` is a typical condition in a diagram. The baseline is the same condition in Python, precompiled and passed to
+`eval`. The ratio is product to baseline, so higher is better.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _VARIABLES: Final[Mapping[str, Any]] = {
     "plan": {"state": "late", "due": dt.date(2026, 9, 30)},
     "plans": _PLANS,
 }
-# name of the row, FEEL, the same in Python
+# Each entry has the result's name, a FEEL expression and its Python equivalent.
 _TESTS: Final = (
     ("feel", 'outcome = "return" and days > 10', 'outcome == "return" and days > 10'),
     (
@@ -48,25 +48,27 @@ class Differs(Exception):
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Evaluate each test, product and floor in turns; no store is asked, so that one of them tells it."""
+    """Compare each condition with its baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
     for name, feel, python in _TESTS:
-        product, floor = _of_feel(feel), _of_python(python)
-        if product() is not floor():
+        product, baseline = _of_feel(feel), _of_python(python)
+        if product() is not baseline():
             raise Differs(name)
-        yield per_second(run, name, product, floor, _AT_ONCE if name != "feel/list-76" else _AT_ONCE // 10)
+        yield per_second(run, name, product, baseline, _AT_ONCE if name != "feel/list-76" else _AT_ONCE // 10)
 
 
-def per_second(run: Run, name: str, product: Callable[[], Any], floor: Callable[[], Any], at_once: int) -> Row:
-    """Return how often a second the two sides are done, so many times in one act."""
+def per_second(
+    run: Run, name: str, product: Callable[[], Any], baseline: Callable[[], Any], calls_per_sample: int
+) -> Row:
+    """Measure the calls per second of the product and the baseline."""
     count = run.size(60, 3)
     sides: dict[str, Work] = {
-        "product": iter([partial(_repeated, product, at_once)] * count),
-        "floor": iter([partial(_repeated, floor, at_once)] * count),
+        "product": iter([partial(_repeated, product, calls_per_sample)] * count),
+        "floor": iter([partial(_repeated, baseline, calls_per_sample)] * count),
     }
     times = alternate(sides, slice_of=3, warm_up=1, around={"product": run.profiled})
-    rates = [at_once * 1_000 / times[side].median for side in ("product", "floor")]
+    rates = [calls_per_sample * 1_000 / times[side].median for side in ("product", "floor")]
     return run.row(name, rates[0], rates[1], "1/s")
 
 
@@ -79,9 +81,9 @@ def _of_python(text: str) -> Callable[[], Any]:
 
     code = compile(text, "<test>", "eval")
     names = {"date": dt.date, "RATE": Decimal("1.07")}
-    return lambda: eval(code, names, _VARIABLES)  # noqa: S307 - the floor is Python's own
+    return lambda: eval(code, names, _VARIABLES)  # noqa: S307 - the baseline is Python's eval
 
 
-def _repeated(act: Callable[[], Any], count: int) -> None:
+def _repeated(action: Callable[[], Any], count: int) -> None:
     for _ in range(count):
-        act()
+        action()

@@ -1,8 +1,8 @@
-"""A completion after 1, 10, 100, 1,000 and 5,000 earlier steps of the same run: a draft that is returned each time.
+"""Measures a task completion after 1, 10, 100, 1,000 and 5,000 earlier steps of the same instance.
 
-`growth` is that after the most. What a step costs must not grow with the age of its run: `growth/1000-to-1` is the
-quotient of the two medians, measured in turns. The floor is the same loop by bare SQL (`ApprovalFloor`), in runs of the
-same age.
+The process returns a draft repeatedly, and an instance's age is its number of earlier steps. `growth` is the time at
+the highest age. The cost of a step must not grow with age, so `growth/1000-to-1` reports the ratio of those two
+medians, measured alternately. The baseline is the same loop in plain SQL (`ApprovalFloor`) at the same ages.
 """
 
 from __future__ import annotations
@@ -29,22 +29,24 @@ _SLICE: Final = 8
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Let runs grow old, then measure them and their floors in turns."""
+    """Advance instances to each age, then measure them alternately with their baselines."""
     ages = run.size(_AGES, _QUICK)
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-rework") as engine,
-        closing(ApprovalFloor(bare)) as floor,
+        closing(ApprovalFloor(baseline_url)) as baseline,
     ):
-        times = _measure(run, engine, floor, ages)
+        times = _measure(run, engine, baseline, ages)
     for name, age in [("growth", ages[-1]), *((f"growth/{age}", age) for age in ages)]:
         for suffix, figure in _FIGURES.items():
             yield run.row(name + suffix, figure(times["product", age]), figure(times["floor", age]))
-    old = 1_000 if 1_000 in ages else ages[-1]  # noqa: PLR2004 - the bar's
+    compared_age = 1_000 if 1_000 in ages else ages[-1]  # noqa: PLR2004 - the age in the target
     for suffix, figure in _FIGURES.items():
-        grown, grown_floor = (figure(times[side, old]) / figure(times[side, 1]) for side in ("product", "floor"))
-        yield run.row(f"growth/{old}-to-1{suffix}", grown, grown_floor, unit="x")
+        growth, baseline_growth = (
+            figure(times[side, compared_age]) / figure(times[side, 1]) for side in ("product", "floor")
+        )
+        yield run.row(f"growth/{compared_age}-to-1{suffix}", growth, baseline_growth, unit="x")
 
 
 _FIGURES: Final[dict[str, Callable[[Times], float]]] = {
@@ -55,23 +57,23 @@ _FIGURES: Final[dict[str, Callable[[Times], float]]] = {
 
 
 def _measure(
-    run: Run, engine: ProcessEngine, floor: ApprovalFloor, ages: tuple[int, ...]
+    run: Run, engine: ProcessEngine, baseline: ApprovalFloor, ages: tuple[int, ...]
 ) -> dict[tuple[str, int], Times]:
     count = run.size(160, 24)
     sides: dict[tuple[str, int], Work] = {}
     for age in ages:
         sides["product", age] = _product(engine, age, count)
-        sides["floor", age] = _floor(floor, age, count)
+        sides["floor", age] = _floor(baseline, age, count)
     around = {side: run.profiled for side in sides if side[0] == "product"}
     return alternate(sides, slice_of=_SLICE, warm_up=1, around=around)
 
 
 def _product(engine: ProcessEngine, age: int, count: int) -> Work:
     actor = installation.planner(_PLACE)
-    # A run of age n is a little older after each completion; runs of age 1 are therefore made anew each time.
-    kept = _grown(engine, age) if age > 1 else ""
+    # Each completion ages the instance, so age 1 needs a new instance for every measurement.
+    reused_instance = _grown(engine, age) if age > 1 else ""
     for _ in range(count):
-        instance = kept or _grown(engine, 1)
+        instance = reused_instance or _grown(engine, 1)
         (task,) = engine.tasks(instance_id=instance)
         yield partial(engine.complete, task.id, _RETURNED, actor)
 
@@ -85,19 +87,19 @@ def _grown(engine: ProcessEngine, age: int) -> str:
     return instance
 
 
-def _floor(floor: ApprovalFloor, age: int, count: int) -> Work:
-    kept = _grown_floor(floor, age) if age > 1 else 0
+def _floor(baseline: ApprovalFloor, age: int, count: int) -> Work:
+    reused_instance = _grown_floor(baseline, age) if age > 1 else 0
     for _ in range(count):
-        instance = kept or _grown_floor(floor, 1)
-        yield partial(_return, floor, floor.open_task(instance))
+        instance = reused_instance or _grown_floor(baseline, 1)
+        yield partial(_return, baseline, baseline.open_task(instance))
 
 
-def _grown_floor(floor: ApprovalFloor, age: int) -> int:
-    instance = floor.start("planners@TH-52", {"unit": _PLACE})
+def _grown_floor(baseline: ApprovalFloor, age: int) -> int:
+    instance = baseline.start("planners@TH-52", {"unit": _PLACE})
     for _ in range(age):
-        _return(floor, floor.open_task(instance))
+        _return(baseline, baseline.open_task(instance))
     return instance
 
 
-def _return(floor: ApprovalFloor, task: int) -> None:
-    floor.complete(task, "somebody", "planners@TH-52", _RETURNED, again=True)
+def _return(baseline: ApprovalFloor, task: int) -> None:
+    baseline.complete(task, "somebody", "planners@TH-52", _RETURNED, again=True)

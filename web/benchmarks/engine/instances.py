@@ -1,9 +1,11 @@
-"""Runs a second that go through by themselves: 1, 5 and 15 steps, a fork, 300 at once, five calls inside each other.
+"""Measures how many fully automatic instances complete per second.
 
-On a store each start is durable: the run, its lines of history and its end are committed before the next one starts.
-The floor is the least of that by bare SQL: one transaction with a row for each run, its end and two lines of history.
-`…/memory` is the same engine without a store, beside plain SpiffWorkflow that runs the same diagram in memory. Here
-more is better; the ratio is product to floor.
+The processes have 1, 5 or 15 steps, a fork, 300 parallel steps, or five nested calls. With a database, each instance
+and its history are committed before the next one starts. The baseline writes the minimum in plain SQL: one transaction
+that inserts each instance, adds two audit entries and marks it completed.
+
+The `…/memory` rows compare the engine without a database with plain SpiffWorkflow on the same diagram. The ratio is
+product to baseline, so higher is better.
 """
 
 from __future__ import annotations
@@ -34,12 +36,12 @@ class NotThrough(Exception):
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Start runs of every shape, product and floor in turns; in memory once, beside the first store."""
-    with run.database() as url, run.database(empty=True) as bare, closing(Floor(bare)) as floor:
-        floor.script(_TABLES)
+    """Compare every process shape with its baseline. Only the SQLite run adds the in-memory results."""
+    with run.database() as url, run.database(empty=True) as baseline_url, closing(Floor(baseline_url)) as baseline:
+        baseline.script(_TABLES)
         with closing(ProcessEngine.open(url)) as engine:
             for shape in SHAPES:
-                yield _row(run, shape, _Product(engine, shape).once, partial(_written, floor, shape))
+                yield _row(run, shape, _Product(engine, shape).once, partial(_written, baseline, shape))
     if run.store.name != "sqlite":
         return
     with closing(ProcessEngine.open()) as engine:
@@ -48,9 +50,9 @@ def measure(run: Run) -> Iterator[Row]:
             yield Row(f"{row.name}/memory", "memory", row.value, row.unit, row.floor, row.ratio)
 
 
-def _row(run: Run, shape: Shape, own: Act, floor: Act) -> Row:
+def _row(run: Run, shape: Shape, product: Act, baseline: Act) -> Row:
     count = run.size(15 if shape.many else 150, 3 if shape.many else 10)
-    sides: dict[str, Work] = {"product": iter([own] * count), "floor": iter([floor] * count)}
+    sides: dict[str, Work] = {"product": iter([product] * count), "floor": iter([baseline] * count)}
     times = alternate(sides, slice_of=run.size(10, 5), warm_up=2, around={"product": run.profiled})
     return run.row(f"instances/{shape.name}", _a_second(times["product"]), _a_second(times["floor"]), "1/s")
 
@@ -60,27 +62,27 @@ def _a_second(times: Times) -> float:
 
 
 class _Product:
-    """The engine with a shape deployed."""
+    """A process of one shape, deployed in the engine."""
 
     def __init__(self, engine: ProcessEngine, shape: Shape) -> None:
         self._engine, self._shape = engine, shape
         engine.deploy(shape.files(OURS), actor="bench")
 
     def once(self) -> None:
-        """Start a run and see that it is over."""
-        started = self._engine.start(self._shape.process, actor="bench")
+        """Start an instance and check that it has completed."""
+        instance = self._engine.start(self._shape.process, actor="bench")
         if self._shape.calls:
-            started = self._engine.instance(started.id)  # its children ran after the start
-        if started.state is not InstanceState.COMPLETED:
-            raise NotThrough(f"Expected {self._shape.name} to be over, but it is {started.state}.")
+            instance = self._engine.instance(instance.id)  # the called processes ran after the start
+        if instance.state is not InstanceState.COMPLETED:
+            raise NotThrough(f"Expected {self._shape.name} to be over, but it is {instance.state}.")
 
 
-def _written(floor: Floor, shape: Shape) -> None:
+def _written(baseline: Floor, shape: Shape) -> None:
     now = SystemClock().now()
-    at = now.isoformat() if floor.is_sqlite else now
-    with floor.transaction():
+    timestamp = now.isoformat() if baseline.is_sqlite else now
+    with baseline.transaction():
         for _ in range(shape.instances):
-            (number,) = floor.execute(_BEGIN, (shape.process, at)).fetchone()
+            (instance_id,) = baseline.execute(_BEGIN, (shape.process, timestamp)).fetchone()
             for kind in ("started", "ended"):
-                floor.execute(_TELL, (number, kind, at))
-            floor.execute(_END, (number,))
+                baseline.execute(_TELL, (instance_id, kind, timestamp))
+            baseline.execute(_END, (instance_id,))

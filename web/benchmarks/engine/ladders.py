@@ -1,8 +1,8 @@
-"""`ladders`: 100,000 due dates are open, 5,000 have a rung to climb: find the clocks and tell their people.
+"""The `ladders` benchmark, which measures escalations when 5,000 of 100,000 deadlines need a reminder.
 
-The product's side is `run_due`, as the worker calls it: batches of clocks, each with its calendar, its ladder, the
-people of its office, their messages, a line of history and the next rung. The floor finds by the same kind of index and
-writes the same rows for one known person: a message, a line, the next moment; 200 clocks in a transaction.
+The product runs `run_due` as the worker does. For each deadline in a batch, it reads the calendar, the escalation
+policy and the office's staff, and writes the notifications, an event and the next level. The baseline uses the same
+kind of index and writes the same rows for one fixed recipient, 200 deadlines per transaction.
 """
 
 from __future__ import annotations
@@ -28,69 +28,72 @@ if TYPE_CHECKING:
 
 _MOMENTS: Final = 5
 _BASE: Final = 1_000
-"""Copies are numbered by the thousand, above their originals."""
+"""The nth copy of a row has the original's ID plus n times this number."""
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Fill the open due dates in, then climb a rung of some of them at each of some moments."""
+    """Create the open deadlines, then escalate an equal share of the due ones at each reminder time."""
     waiting, due = run.size((100_000, 5_000), (1_000, 100))
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-approval-due") as engine,
-        closing(LadderFloor(bare)) as floor,
+        closing(LadderFloor(baseline_url)) as baseline,
     ):
         moments = _fill(engine, url, waiting, due)
-        floor.fill(waiting, due, moments)
+        baseline.fill(waiting, due, moments)
 
-        def product() -> Work:
+        def product_work() -> Work:
             for moment in moments:
                 yield partial(engine.run_due, moment)
 
-        def plain() -> Work:
+        def baseline_work() -> Work:
             for moment in moments:
-                yield partial(floor.climb, moment)
+                yield partial(baseline.climb, moment)
 
-        times = alternate({"product": product(), "floor": plain()}, slice_of=1, around={"product": run.profiled})
-        with engine.reading() as read:  # other duties of the worker have their part in what `run_due` counts
+        times = alternate(
+            {"product": product_work(), "floor": baseline_work()}, slice_of=1, around={"product": run.profiled}
+        )
+        with engine.reading() as read:  # the count from `run_due` includes other scheduled jobs
             events = Base.metadata.tables["clock_event"].c
-            told = select(func.count(), func.count(events.clock_id.distinct())).where(events.kind == "rung")
-            climbed = tuple(read.session.execute(told).one())
-        if climbed != (due, due):
-            raise AssertionError(f"Expected {due} rungs, one of each clock, but got {climbed}.")
-        seconds, plainly = (sum(times[side].wall) / 1_000 for side in ("product", "floor"))
-        yield run.row("ladders", due / seconds * 60, due / plainly * 60, "rungs/min")
+            count_query = select(func.count(), func.count(events.clock_id.distinct())).where(events.kind == "rung")
+            escalation_counts = tuple(read.session.execute(count_query).one())
+        if escalation_counts != (due, due):
+            raise AssertionError(f"Expected {due} rungs, one of each clock, but got {escalation_counts}.")
+        seconds, baseline_seconds = (sum(times[side].wall) / 1_000 for side in ("product", "floor"))
+        yield run.row("ladders", due / seconds * 60, due / baseline_seconds * 60, "rungs/min")
         yield run.row("ladders/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")
 
 
 def _fill(engine: ProcessEngine, url: str, waiting: int, due: int) -> list[dt.datetime]:
-    """Let a run of every province wait by the product's own doing and copy its task and clock; return the moments."""
+    """Start an instance for each province and clone its task and deadline. Return the reminder times."""
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:ladder:{province}")
-    clocks, tasks = Base.metadata.tables["clock_clock"], Base.metadata.tables["bpm_task"]
+    deadlines, tasks = Base.metadata.tables["clock_clock"], Base.metadata.tables["bpm_task"]
     database = open_database(url)
     with database.begin() as connection:
-        there = connection.execute(select(func.count()).select_from(clocks)).scalar_one()
+        original_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
         changes = {"id": f"id + n * {_BASE}"}
         waits = {"wait_id": "wait_id || '-' || CAST(n AS TEXT)"}
-        clone(connection, "bpm_task", f"id < {_BASE}", waiting // there, changes | waits)
+        clone(connection, "bpm_task", f"id < {_BASE}", waiting // original_count, changes | waits)
         clone(
             connection,
             "clock_clock",
             f"id < {_BASE}",
-            waiting // there,
+            waiting // original_count,
             changes | {"task_id": f"task_id + n * {_BASE}"},
         )
-        first = connection.execute(select(func.max(clocks.c.next_at))).scalar_one()  # all have begun by then
-        far = first + dt.timedelta(days=3_000)
-        connection.execute(update(clocks).values(next_at=far))
-        chosen = connection.execute(select(clocks.c.id).order_by(clocks.c.id).limit(due)).scalars().all()
+        # every first reminder is due by then
+        first = connection.execute(select(func.max(deadlines.c.next_at))).scalar_one()
+        far_future = first + dt.timedelta(days=3_000)
+        connection.execute(update(deadlines).values(next_at=far_future))
+        due_ids = connection.execute(select(deadlines.c.id).order_by(deadlines.c.id).limit(due)).scalars().all()
         moments = [first + dt.timedelta(seconds=number) for number in range(_MOMENTS)]
-        each = due // _MOMENTS
+        per_moment = due // _MOMENTS
         for number, moment in enumerate(moments):
-            part = chosen[number * each : (number + 1) * each]
-            within = clocks.c.id.between(part[0], part[-1])
-            connection.execute(update(clocks).where(within).values(next_at=moment))
+            batch_ids = due_ids[number * per_moment : (number + 1) * per_moment]
+            within = deadlines.c.id.between(batch_ids[0], batch_ids[-1])
+            connection.execute(update(deadlines).where(within).values(next_at=moment))
         assert connection.execute(select(func.count()).select_from(tasks)).scalar_one() > waiting // 2
     database.dispose()
     settle(url)

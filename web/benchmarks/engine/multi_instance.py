@@ -1,8 +1,8 @@
-"""W2: one completion of a task that 76 and 760 units do at once, in random order.
+"""Measures the completion of one of 76 or 760 parallel tasks, in random order.
 
-`multi-instance` is that of 76. What a completion costs must not grow with the number of its siblings:
-`multi-instance/760-to-76` is the quotient of the two medians, measured in turns. The floor is a completion of one of as
-many tasks of one run by bare SQL.
+`multi-instance` is the time with 76 tasks. The cost must not grow with the number of sibling tasks, so
+`multi-instance/760-to-76` reports the ratio of the two medians, measured alternately. The baseline completes one of the
+same number of tasks in plain SQL.
 """
 
 from __future__ import annotations
@@ -30,24 +30,24 @@ _SEED: Final = 2571
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Measure runs of 76 and one of 760, each beside its floor."""
+    """Measure instances with 76 and with 760 tasks, each against its baseline."""
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-provinces") as engine,
-        closing(ApprovalFloor(bare)) as floor,
+        closing(ApprovalFloor(baseline_url)) as baseline,
     ):
-        rounds = [_round(run, engine, floor, number) for number in range(run.size(3, 1))]
+        rounds = [_round(run, engine, baseline, number) for number in range(run.size(3, 1))]
     for suffix, figure in _FIGURES.items():
-        middles = {
-            (side, items): median(figure(times[side, items]) for times in rounds)
+        medians = {
+            (side, task_count): median(figure(times[side, task_count]) for times in rounds)
             for side in ("product", "floor")
-            for items in (FEW, MANY)
+            for task_count in (FEW, MANY)
         }
-        for name, items in _ROWS:
-            yield run.row(f"{name}{suffix}", middles["product", items], middles["floor", items])
-        grown, grown_floor = (middles[side, MANY] / middles[side, FEW] for side in ("product", "floor"))
-        yield run.row(f"multi-instance/{MANY}-to-{FEW}{suffix}", grown, grown_floor, unit="x")
+        for name, task_count in _ROWS:
+            yield run.row(f"{name}{suffix}", medians["product", task_count], medians["floor", task_count])
+        growth, baseline_growth = (medians[side, MANY] / medians[side, FEW] for side in ("product", "floor"))
+        yield run.row(f"multi-instance/{MANY}-to-{FEW}{suffix}", growth, baseline_growth, unit="x")
 
 
 _ROWS: Final = (("multi-instance", FEW), (f"multi-instance/{FEW}", FEW), (f"multi-instance/{MANY}", MANY))
@@ -58,42 +58,46 @@ _FIGURES: Final[dict[str, Callable[[Times], float]]] = {
 }
 
 
-def _round(run: Run, engine: ProcessEngine, floor: ApprovalFloor, number: int) -> dict[tuple[str, int], Times]:
-    done = run.size({FEW: 4, MANY: 1}, {FEW: 1, MANY: 1})
-    most = run.size(MANY, 2 * FEW)  # of the many, a quick run completes a part
+def _round(run: Run, engine: ProcessEngine, baseline: ApprovalFloor, number: int) -> dict[tuple[str, int], Times]:
+    instance_counts = run.size({FEW: 4, MANY: 1}, {FEW: 1, MANY: 1})
+    max_completions = run.size(MANY, 2 * FEW)  # a quick run completes only some of the 760
     sides = {
-        (side, items): _several(work, items, range(number * 10, number * 10 + done[items]), most)
-        for items in (FEW, MANY)
-        for side, work in (("product", partial(_product, engine)), ("floor", partial(_floor, floor)))
+        (side, task_count): _several(
+            work, task_count, range(number * 10, number * 10 + instance_counts[task_count]), max_completions
+        )
+        for task_count in (FEW, MANY)
+        for side, work in (("product", partial(_product, engine)), ("floor", partial(_floor, baseline)))
     }
     around = {side: run.profiled for side in sides if side[0] == "product"}
     return alternate(sides, slice_of=_SLICE, around=around)
 
 
-def _several(work: Callable[[int, int, int], Work], items: int, numbers: Iterable[int], most: int) -> Work:
+def _several(
+    work: Callable[[int, int, int], Work], task_count: int, numbers: Iterable[int], max_completions: int
+) -> Work:
     for number in numbers:
-        yield from work(items, number, most)
+        yield from work(task_count, number, max_completions)
 
 
-def _places(items: int) -> list[str]:
+def _places(task_count: int) -> list[str]:
     codes = installation.province_codes()
-    return [codes[index % len(codes)] for index in range(items)]
+    return [codes[index % len(codes)] for index in range(task_count)]
 
 
-def _product(engine: ProcessEngine, items: int, number: int, most: int) -> Work:
-    each = [installation.offices(code) for code in _places(items)]
-    instance = engine.start("bench-provinces", {"items": each}, f"bench:{items}:{number}")
+def _product(engine: ProcessEngine, task_count: int, number: int, max_completions: int) -> Work:
+    offices = [installation.offices(code) for code in _places(task_count)]
+    instance = engine.start("bench-provinces", {"items": offices}, f"bench:{task_count}:{number}")
     tasks = engine.tasks(instance_id=instance.id, limit=1_000)
     work: list[tuple[str, Actor]] = [
         (task.id, installation.planner(task.candidate_groups[0].partition("@")[2])) for task in tasks
     ]
     random.Random(_SEED + number).shuffle(work)  # noqa: S311 - no secret
-    for task, actor in work[:most]:
+    for task, actor in work[:max_completions]:
         yield partial(engine.complete, task, SUBMITTED, actor)
 
 
-def _floor(floor: ApprovalFloor, items: int, number: int, most: int) -> Work:
-    tasks = floor.start_many([f"planners@{code}" for code in _places(items)])
+def _floor(baseline: ApprovalFloor, task_count: int, number: int, max_completions: int) -> Work:
+    tasks = baseline.start_many([f"planners@{code}" for code in _places(task_count)])
     random.Random(_SEED + number).shuffle(tasks)  # noqa: S311 - no secret
-    for task in tasks[:most]:
-        yield partial(floor.complete_one_of_many, task, "somebody", SUBMITTED)
+    for task in tasks[:max_completions]:
+        yield partial(baseline.complete_one_of_many, task, "somebody", SUBMITTED)

@@ -1,8 +1,8 @@
-"""`recounts`: 10,000 due dates are open, a day off moves all of them: seconds until the last has moved.
+"""The `recounts` benchmark, which measures the recalculation of 10,000 due dates after a new holiday.
 
-The product's side is `announce` and the duty of the worker: each clock is counted by the new calendar, then its task
-moves with its place in the lists, its line of the audit trail, its clock and history; at the end each owner is told.
-The floor writes the same rows, with a hash over the line before, for as many clocks a transaction.
+The product runs `announce` and the worker's scheduled job. The job recalculates each deadline, updates the task and its
+position in the task lists, writes an audit entry and a deadline event, and finally notifies each owner. The baseline
+writes the same rows, including the hash chain, in batches of the same size.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 _BASE: Final = 1_000
-"""Copies are numbered by the thousand, above their originals."""
+"""The nth copy of a row has the original's ID plus n times this number."""
 _COPIED: Final = {
     "bpm_process_instance": {"id": "id", "root_id": "id"},
     "bpm_history": {"instance_id": "instance_id"},
@@ -39,27 +39,27 @@ _COPIED: Final = {
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Fill the open due dates in, then announce a day off and let all of them follow."""
+    """Create the open deadlines, then announce a holiday that moves all of them."""
     waiting = run.size(10_000, 1_000)
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-approval-due") as engine,
-        closing(RecountFloor(bare)) as floor,
+        closing(RecountFloor(baseline_url)) as baseline,
     ):
-        there = _fill(engine, url, waiting)
-        floor.fill(there)
+        deadline_count = _fill(engine, url, waiting)
+        baseline.fill(deadline_count)
         times = {"product": Times(), "floor": Times()}
-        times["floor"].take(floor.move)
+        times["floor"].take(baseline.move)
         with run.profiled():
             times["product"].take(lambda: _announce(engine))
         with engine.reading() as read:
             moved = read.session.scalar(select(func.sum(Base.metadata.tables["recount_run"].c.moved)))
-        if moved != there:
-            raise AssertionError(f"Expected all {there} due dates to move, but {moved} did.")
-        product, plainly = (times[side] for side in ("product", "floor"))
-        yield run.row("recounts", sum(product.wall) / 1_000, sum(plainly.wall) / 1_000, "s")
-        yield run.row("recounts/cpu", sum(product.cpu) / 1_000, sum(plainly.cpu) / 1_000, "s")
+        if moved != deadline_count:
+            raise AssertionError(f"Expected all {deadline_count} due dates to move, but {moved} did.")
+        product_times, baseline_times = (times[side] for side in ("product", "floor"))
+        yield run.row("recounts", sum(product_times.wall) / 1_000, sum(baseline_times.wall) / 1_000, "s")
+        yield run.row("recounts/cpu", sum(product_times.cpu) / 1_000, sum(baseline_times.cpu) / 1_000, "s")
 
 
 def _announce(engine: ProcessEngine) -> None:
@@ -67,24 +67,24 @@ def _announce(engine: ProcessEngine) -> None:
         days_off = read_calendar(uow.session, ("TH",)).days_off
         day = days_off.shift(day_of(uow.now), 1)
         announce(uow, Change(add=[SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL)]), note="ประกาศวันหยุดพิเศษ")
-    duty, done = recounting(), 1
-    while done:
+    scheduled_job, processed_count = recounting(), 1
+    while processed_count:
         with engine.unit_of_work() as uow:
-            done = duty.run(uow)
+            processed_count = scheduled_job.run(uow)
 
 
 def _fill(engine: ProcessEngine, url: str, waiting: int) -> int:
-    """Let a run of every province wait by the product's own doing, copy it with all its rows; return how many wait."""
+    """Start an instance for each province and clone its rows. Return the number of open deadlines."""
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:recount:{province}")
-    clocks = Base.metadata.tables["clock_clock"]
+    deadlines = Base.metadata.tables["clock_clock"]
     database = open_database(url)
     with database.begin() as connection:
-        there = connection.execute(select(func.count()).select_from(clocks)).scalar_one()
-        for table, numbers in _COPIED.items():
-            changes = {column: f"{source} + n * {_BASE}" for column, source in numbers.items()}
-            clone(connection, table, f"{next(iter(numbers))} < {_BASE}", waiting // there, changes)
-        there = connection.execute(select(func.count()).select_from(clocks)).scalar_one()
+        deadline_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
+        for table, id_columns in _COPIED.items():
+            changes = {column: f"{source} + n * {_BASE}" for column, source in id_columns.items()}
+            clone(connection, table, f"{next(iter(id_columns))} < {_BASE}", waiting // deadline_count, changes)
+        deadline_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
     database.dispose()
     settle(url)
-    return there
+    return deadline_count

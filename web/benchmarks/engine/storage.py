@@ -1,8 +1,8 @@
-"""Bytes that a finished run of the approval leaves, and that a waiting one holds.
+"""Measures the database bytes of a completed and of a waiting instance of the approval process.
 
-Runs are finished batch by batch; after each the outbox is emptied, as its sender does, and PostgreSQL is vacuumed, as
-its own housekeeping does, so that room is used again; the first batches do not count. The size is that of all tables
-and indexes (SQLite: pages in use). `storage/table/…` tells where it goes. The floor is `ApprovalFloor`, without outbox.
+Instances are completed in batches, and the first batch is not counted. After each batch, the outbox is emptied and
+PostgreSQL is vacuumed, so that space is reused as in production. The size covers all tables and indexes (on SQLite, the
+pages in use), and `storage/table/…` breaks it down. The baseline is `ApprovalFloor`, which has no outbox.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 _PLACE: Final = "TH-52"
-_SHOWN: Final = 50  # a table that holds less than so many bytes a run is not told
+_SHOWN: Final = 50  # bytes per instance; smaller tables are not listed
 _SQLITE: Final = """
 SELECT coalesce(m.tbl_name, s.name), sum(s.pgsize) FROM dbstat s LEFT JOIN sqlite_master m ON m.name = s.name
 WHERE s.aggregate = TRUE GROUP BY 1
@@ -39,26 +39,26 @@ WHERE relkind = 'r' AND relnamespace = current_schema()::regnamespace
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Finish runs, then let some wait, and look at the sizes."""
+    """Measure how the database grows with completed instances, and then with waiting ones."""
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-approval") as engine,
-        closing(ApprovalFloor(bare)) as floor,
+        closing(ApprovalFloor(baseline_url)) as baseline,
     ):
-        done = _grown(run, url, lambda count: _finish(engine, count))
-        done_floor = _grown(run, bare, lambda count: _finish_bare(floor, count))
+        completed = _grown(run, url, lambda count: _finish(engine, count))
+        completed_baseline = _grown(run, baseline_url, lambda count: _finish_bare(baseline, count))
         waiting = _grown(run, url, lambda count: _start(engine, count), batches=1)
-        waiting_floor = _grown(run, bare, lambda count: _start_bare(floor, count), batches=1)
-    yield run.row("storage", sum(done.values()), sum(done_floor.values()), "bytes")
-    yield run.row("storage/waiting", sum(waiting.values()), sum(waiting_floor.values()), "bytes")
-    for table, size in sorted(done.items(), key=lambda one: -one[1]):
+        waiting_baseline = _grown(run, baseline_url, lambda count: _start_bare(baseline, count), batches=1)
+    yield run.row("storage", sum(completed.values()), sum(completed_baseline.values()), "bytes")
+    yield run.row("storage/waiting", sum(waiting.values()), sum(waiting_baseline.values()), "bytes")
+    for table, size in sorted(completed.items(), key=lambda table_size: -table_size[1]):
         if size > _SHOWN:
             yield run.row(f"storage/table/{table}", size, unit="bytes")
 
 
 def _grown(run: Run, url: str, work: Callable[[int], None], *, batches: int = 4) -> Mapping[str, float]:
-    """Return by how many bytes a run each table grows."""
+    """Return the growth of each table in bytes per instance."""
     count = run.size(250, 20)
     work(count)
     settle(url)
@@ -77,7 +77,7 @@ def _sizes(url: str) -> Mapping[str, int]:
                 return {str(table): int(size) for table, size in connection.execute(text(_POSTGRES))}
             try:
                 return {str(table): int(size) for table, size in connection.execute(text(_SQLITE))}
-            except OperationalError:  # this SQLite cannot tell tables apart
+            except OperationalError:  # this SQLite was built without `dbstat`
                 pages, free, size = (int(connection.scalar(text(f"PRAGMA {name}")) or 0) for name in _PRAGMAS)
                 return {"all": (pages - free) * size}
     finally:
@@ -109,13 +109,13 @@ def _send(engine: ProcessEngine) -> None:
             return
 
 
-def _finish_bare(floor: ApprovalFloor, count: int) -> None:
+def _finish_bare(baseline: ApprovalFloor, count: int) -> None:
     for _ in range(count):
-        instance = floor.start("planners@TH-52", dict(installation.offices(_PLACE)))
+        instance = baseline.start("planners@TH-52", dict(installation.offices(_PLACE)))
         for _step in ("draft", "sign"):
-            floor.complete(floor.open_task(instance), "somebody", "governor@TH-52", SUBMITTED)
+            baseline.complete(baseline.open_task(instance), "somebody", "governor@TH-52", SUBMITTED)
 
 
-def _start_bare(floor: ApprovalFloor, count: int) -> None:
+def _start_bare(baseline: ApprovalFloor, count: int) -> None:
     for _ in range(count):
-        floor.start("planners@TH-52", dict(installation.offices(_PLACE)))
+        baseline.start("planners@TH-52", dict(installation.offices(_PLACE)))

@@ -1,9 +1,11 @@
-"""W3 (`timers`): 10,000 runs wait for a moment, 500 are due: find and fire; and what a look costs when nothing is due.
+"""Measures the firing of 500 due timers among 10,000, and the cost of a poll when none is due.
 
-Find and fire is `run_due`, as the worker calls it: pages of due jobs, then one transaction for each, in which the run
-goes on to its next task. The floor finds by the same kind of index and writes the same rows: SELECT of the timer with
-its run, UPDATE of both, INSERT of the task, two lines of audit, COMMIT. An idle look is all that a worker's heartbeat
-asks (due jobs, the domain's duties, the next due moment); its floor is two SELECTs over as many rows.
+The product runs `run_due` as the worker does. It fetches due jobs in batches, and moves each instance to its next task
+in a separate transaction. The baseline uses the same kind of index and writes the same rows: it updates the timer and
+the instance, and inserts a task and two audit entries.
+
+An idle poll queries the due jobs, the domain's scheduled jobs and the next due time. Its baseline is two SELECTs on the
+same number of rows.
 """
 
 from __future__ import annotations
@@ -33,37 +35,37 @@ _PLACE: Final = "TH-52"
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Fill the waiting runs in, measure idle looks, fire what is due, then measure idle looks over very many."""
+    """Measure idle polls, fire the due timers, then measure idle polls again with many more timers."""
     waiting, due = run.size((10_000, 500), (500, 100))
-    very_many = run.size(1_000_000, 5_000)
+    large_count = run.size(1_000_000, 5_000)
     with (
         run.database() as url,
-        run.database(empty=True) as bare,
+        run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-timer") as engine,
-        closing(TimerFloor(bare)) as floor,
+        closing(TimerFloor(baseline_url)) as baseline,
     ):
         now = SystemClock().now()
         moments = [now + dt.timedelta(hours=number + 1) for number in range(_GROUPS)]
         _fill(engine, url, waiting, due, moments)
-        floor.fill(waiting, due, moments)
-        yield from _idle(run, engine, floor, now, waiting)
-        yield from _fire(run, engine, floor, moments)
-        _fill_jobs(url, waiting, very_many)
-        floor.fill(very_many, 0, moments)
-        yield from _idle(run, engine, floor, now, very_many)
+        baseline.fill(waiting, due, moments)
+        yield from _idle(run, engine, baseline, now, waiting)
+        yield from _fire(run, engine, baseline, moments)
+        _fill_jobs(url, waiting, large_count)
+        baseline.fill(large_count, 0, moments)
+        yield from _idle(run, engine, baseline, now, large_count)
 
 
-def _idle(run: Run, engine: ProcessEngine, floor: TimerFloor, now: dt.datetime, waiting: int) -> Iterator[Row]:
-    def looks() -> Work:
+def _idle(run: Run, engine: ProcessEngine, baseline: TimerFloor, now: dt.datetime, waiting: int) -> Iterator[Row]:
+    def product_polls() -> Work:
         for _ in range(run.size(300, 20)):
             yield partial(_look, engine, now)
 
-    def floor_looks() -> Work:
+    def baseline_polls() -> Work:
         for _ in range(run.size(300, 20)):
-            yield partial(floor.look, now)
+            yield partial(baseline.look, now)
 
-    engine.run_due(now)  # what a worker still owes, such as welcoming the people of a new installation
-    sides = {"product": looks(), "floor": floor_looks()}
+    engine.run_due(now)  # clears pending work, such as a new installation's welcome messages
+    sides = {"product": product_polls(), "floor": baseline_polls()}
     times = alternate(sides, slice_of=20, warm_up=5, around={"product": run.profiled})
     yield run.row(f"timers/idle-{waiting}", times["product"].median, times["floor"].median)
     yield run.row(f"timers/idle-{waiting}/cpu", times["product"].median_cpu, times["floor"].median_cpu)
@@ -74,57 +76,61 @@ def _look(engine: ProcessEngine, now: dt.datetime) -> None:
         raise AssertionError("Expected nothing to be due, but something was done.")
 
 
-def _fire(run: Run, engine: ProcessEngine, floor: TimerFloor, moments: list[dt.datetime]) -> Iterator[Row]:
-    def product() -> Work:
+def _fire(run: Run, engine: ProcessEngine, baseline: TimerFloor, moments: list[dt.datetime]) -> Iterator[Row]:
+    def product_work() -> Work:
         for moment in moments:
             yield partial(engine.run_due, moment)
 
-    def bare() -> Work:
+    def baseline_work() -> Work:
         for moment in moments:
-            yield partial(floor.fire_due, moment)
+            yield partial(baseline.fire_due, moment)
 
-    times = alternate({"product": product(), "floor": bare()}, slice_of=1, around={"product": run.profiled})
-    with engine.reading() as read:  # other duties of the worker have their part in what `run_due` counts
-        done = read.tasks.count(TaskFilter(element_id="draft"))
-    if done != run.size(500, 100):
-        raise AssertionError(f"Expected every due timer to fire once, but {done} did.")
+    times = alternate(
+        {"product": product_work(), "floor": baseline_work()}, slice_of=1, around={"product": run.profiled}
+    )
+    with engine.reading() as read:  # the count from `run_due` includes other scheduled jobs
+        fired_count = read.tasks.count(TaskFilter(element_id="draft"))
+    if fired_count != run.size(500, 100):
+        raise AssertionError(f"Expected every due timer to fire once, but {fired_count} did.")
     yield run.row("timers", sum(times["product"].wall) / 1_000, sum(times["floor"].wall) / 1_000, "s")
     yield run.row("timers/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")
 
 
 def _fill(engine: ProcessEngine, url: str, waiting: int, due: int, moments: list[dt.datetime]) -> None:
-    """Let one run wait by the product's own doing, and copy it; a tenth of what is due falls due at each moment."""
-    far = moments[-1] + dt.timedelta(days=400)
-    variables = {"at": far, **installation.offices(_PLACE)}
+    """Start one waiting instance and clone it. `due` of the timers are spread evenly over `moments`."""
+    far_future = moments[-1] + dt.timedelta(days=400)
+    variables = {"at": far_future, **installation.offices(_PLACE)}
     template = int(engine.start("bench-timer", variables, "bench:timer:0").id)
-    number = f"{_BASE} + n"
+    id_sql = f"{_BASE} + n"
     jobs = Base.metadata.tables["bpm_job"]
     database = open_database(url)
     with database.begin() as connection:
         key = f"'bench:timer:' || {'n' if connection.dialect.name == 'sqlite' else 'n::text'}"
-        own = {"id": number, "root_id": number, "business_key": key}
-        clone(connection, "bpm_process_instance", f"id = {template}", waiting - 1, own)
-        clone(connection, "bpm_state_part", f"instance_id = {template}", waiting - 1, {"instance_id": number})
-        clone(connection, "bpm_history", f"instance_id = {template}", waiting - 1, {"instance_id": number})
-        clone(connection, "bpm_job", f"instance_id = {template}", waiting - 1, {"id": number, "instance_id": number})
-        each = due // len(moments)
-        for nth, moment in enumerate(moments):
-            first = _BASE + 1 + nth * each
-            connection.execute(update(jobs).where(jobs.c.id.between(first, first + each - 1)).values(due_at=moment))
+        instance_changes = {"id": id_sql, "root_id": id_sql, "business_key": key}
+        clone(connection, "bpm_process_instance", f"id = {template}", waiting - 1, instance_changes)
+        clone(connection, "bpm_state_part", f"instance_id = {template}", waiting - 1, {"instance_id": id_sql})
+        clone(connection, "bpm_history", f"instance_id = {template}", waiting - 1, {"instance_id": id_sql})
+        clone(connection, "bpm_job", f"instance_id = {template}", waiting - 1, {"id": id_sql, "instance_id": id_sql})
+        per_moment = due // len(moments)
+        for index, moment in enumerate(moments):
+            first = _BASE + 1 + index * per_moment
+            connection.execute(
+                update(jobs).where(jobs.c.id.between(first, first + per_moment - 1)).values(due_at=moment)
+            )
     database.dispose()
     settle(url)
 
 
-def _fill_jobs(url: str, there: int, wanted: int) -> None:
-    """Let runs that are there wait for many more moments."""
+def _fill_jobs(url: str, existing_count: int, target_count: int) -> None:
+    """Add timers to the existing instances until there are `target_count`."""
     database = open_database(url)
     with database.begin() as connection:
-        last = _BASE + there - 1  # waits still: only the first ones were due
+        last = _BASE + existing_count - 1  # this timer has not fired, because only the first ones were due
         changes = {
             "id": f"{2 * _BASE} + n",
-            "instance_id": f"{_BASE} + 1 + n % {there - 1}",
+            "instance_id": f"{_BASE} + 1 + n % {existing_count - 1}",
             "wait_id": "'w' || " + ("n" if connection.dialect.name == "sqlite" else "n::text"),
         }
-        clone(connection, "bpm_job", f"id = {last}", wanted - there, changes)
+        clone(connection, "bpm_job", f"id = {last}", target_count - existing_count, changes)
     database.dispose()
     settle(url)

@@ -1,7 +1,7 @@
-"""Reading and checking a diagram by size: 50, 500 and 5,000 elements, one after another.
+"""Measures the parsing and validation of diagrams with 50, 500 and 5,000 elements in sequence.
 
-`validation` is the largest. What an element costs must not grow with the size: `validation/5000-to-500` is the quotient
-of the two for one element each. The floor is the same bytes read into a tree of elements.
+`validation` is the time for the largest. The cost per element must not grow with the size, so `validation/5000-to-500`
+reports the ratio of the times per element. The baseline only parses the XML.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ class Refused(Exception):
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Check each size, product and floor in turns; no store is asked, so that one of them tells it."""
+    """Compare each size with its baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
     medians: dict[int, tuple[float, float]] = {}
     for size in _SIZES:
         content = chain_of(size)
         count = run.size(5_000 // size + 9, 2)
-        copies = [content + b"\n" * number for number in range(count)]  # the engine would not parse the same one again
+        copies = [content + b"\n" * number for number in range(count)]  # distinct bytes avoid the parse cache
         sides: dict[str, Work] = {
             "product": (partial(_checked, copy) for copy in copies),
             "floor": iter([partial(etree.fromstring, content, _PARSER)] * count),
@@ -44,8 +44,8 @@ def measure(run: Run) -> Iterator[Row]:
         yield run.row(f"validation/{size}", *medians[size])
     large, small = _SIZES[-1], _SIZES[-2]
     yield run.row("validation", *medians[large])
-    grown, grown_floor = (medians[large][side] / large / (medians[small][side] / small) for side in (0, 1))
-    yield run.row(f"validation/{large}-to-{small}", grown, grown_floor, "x")
+    growth, baseline_growth = (medians[large][side] / large / (medians[small][side] / small) for side in (0, 1))
+    yield run.row(f"validation/{large}-to-{small}", growth, baseline_growth, "x")
 
 
 def _checked(content: bytes) -> None:

@@ -1,4 +1,4 @@
-"""Times what an office that works alone waits for: registering plans and recording work done on paper."""
+"""Times the registration of plans and the recording of work done on paper, in a single-office installation."""
 
 from __future__ import annotations
 
@@ -26,9 +26,11 @@ ROUNDS = 5
 
 def _register(office: LoneOffice, period: tuple[int, int], count: int) -> None:
     rows = (f"โครงการพัฒนาแหล่งน้ำแห่งที่ {index},อำเภอปัว,{100_000 + index}" for index in range(count))
-    listed = "\n".join([f"ชื่อโครงการ,พื้นที่ดำเนินการ,งบประมาณ {period[0]}", *rows]).encode()
+    csv_file = "\n".join([f"ชื่อโครงการ,พื้นที่ดำเนินการ,งบประมาณ {period[0]}", *rows]).encode()
     with office.engine.unit_of_work() as uow:
-        lists = read_lists(uow.session, office.unit, Period(*period), {ListKind.PROJECTS: ListFile("list.csv", listed)})
+        lists = read_lists(
+            uow.session, office.unit, Period(*period), {ListKind.PROJECTS: ListFile("list.csv", csv_file)}
+        )
         approved_on = ago(0).replace(year=to_common_year(period[0]) - 1)
         command = RegisterPlan(
             unit=office.unit, period=Period(*period), lists=lists, approved_on=approved_on, letter=f"นร 1112/{count}"
@@ -46,5 +48,5 @@ def measure(run: Run) -> Iterator[Row]:
             times["earlier-work"].take(partial(office.confirm, office.submit(office.earlier_work("submission"))))
             letter = office.decisions(decided("policy_committee", "agree"), decided("cabinet", "approve"))
             times["letter"].take(partial(office.confirm, office.submit(letter)))
-    for name, taken in times.items():
-        yield run.row(f"adoption/{name}", taken.median)
+    for name, timings in times.items():
+        yield run.row(f"adoption/{name}", timings.median)

@@ -30,7 +30,7 @@ def measure(run: Run) -> Iterator[Row]:
         settings = replace(office.settings, api=True)
         office.app = create_app(settings, engine=office.engine, people=OrganizationDirectory())
         client = Api(office).client(office.unit, ["plans"])
-        plan = min(client.get("/api/v1/plans").json["items"], key=lambda item: item["fiscalYear"])
+        plan = min(client.get("/api/v1/plans").json["items"], key=lambda listed_plan: listed_plan["fiscalYear"])
         year = client.get("/api/v1/budget-years").json["items"][0]
         lists = {
             "edition": f"plans/{plan['id']}/editions/1/projects",

@@ -28,9 +28,9 @@ def measure(run: Run) -> Iterator[Row]:
         with as_in_production(run, database):
             for link in links_of(product):
                 began = time.perf_counter()
-                answer = desk.post(f"{MEETING}/door", {"scan_token": link}, headers={"X-Fragment": "1"})
+                response = desk.post(f"{MEETING}/door", {"scan_token": link}, headers={"X-Fragment": "1"})
                 times.append(1000 * (time.perf_counter() - began))
-                assert 'data-result="arrived"' in answer.text
+                assert 'data-result="arrived"' in response.text
             yield from latency_rows(run, "check-in", times)
             began = time.perf_counter()
             assert desk.get(f"{MEETING}/letters.pdf").data.startswith(b"%PDF")

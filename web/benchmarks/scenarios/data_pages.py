@@ -46,40 +46,42 @@ REQUESTS = 100
 
 def _fill(engine: ProcessEngine, measures: int) -> list[int]:
     """Record ten years of every measure for every area down to districts, and return the measures' IDs."""
-    chance = random.Random(1)
+    rng = random.Random(1)
     origin = Origin(Channel.IMPORT, "สำนักงานสถิติแห่งชาติ", invented=True)
-    ids: list[int] = []
+    measure_ids: list[int] = []
     areas = [NATION, *regions(), *clusters(), *provinces()]
     areas += [district.code for code in provinces() for district in districts(code.removeprefix("TH-"))]
     for number in range(measures):
         rows = [
-            Observation(year, Decimal(chance.randrange(20_000, 90_000)) / 10, f"รายได้ประเภทที่ {number}", "บาท", area)
+            Observation(year, Decimal(rng.randrange(20_000, 90_000)) / 10, f"รายได้ประเภทที่ {number}", "บาท", area)
             for area in areas
             for year in YEARS
         ]
-        revised = [row._replace(number=(row.number or Decimal()) + 1) for row in rows if chance.random() < REVISED]
+        revised = [row._replace(number=(row.number or Decimal()) + 1) for row in rows if rng.random() < REVISED]
         with engine.unit_of_work() as uow:
             record(uow.session, CATALOGUE, rows, origin, actor=SYSTEM, now=NOW, confirmed=True)
         with engine.unit_of_work() as uow:
             changes = record(uow.session, CATALOGUE, revised, origin, actor=SYSTEM, now=NOW, confirmed=True)
-        ids += changes.measure_ids
-    return ids
+        measure_ids += changes.measure_ids
+    return measure_ids
 
 
-def _time_pages(run: Run, product: Product, ids: Sequence[int]) -> Iterator[Row]:
+def _time_pages(run: Run, product: Product, measure_ids: Sequence[int]) -> Iterator[Row]:
     """Request each page for one measure after another, so that no request repeats the previous one's rows."""
     browser = product.browser(product.holder(f"province_strategy@{CATALOGUE}").actor.id)
     with product.engine.reading() as read:
-        others = read.session.scalars(select(Measure.id).where(Measure.catalogue == CATALOGUE, Measure.id.not_in(ids)))
+        others = read.session.scalars(
+            select(Measure.id).where(Measure.catalogue == CATALOGUE, Measure.id.not_in(measure_ids))
+        )
         in_plan = [other for other in others.all() if "data-target" in browser.get(f"/data/measures/{other}").text]
     assert in_plan, "No measure of the demo has targets."
     for name, page, measures, expected in (
-        ("indicator", "/data/measures/{}", ids, 'data-comparison="parts"'),
+        ("indicator", "/data/measures/{}", measure_ids, 'data-comparison="parts"'),
         ("indicator-in-plan", "/data/measures/{}", in_plan, "data-target"),
-        ("map-provinces", "/data/measures/{}/map", ids, "ภูเก็ต"),
-        ("map-districts", "/data/measures/{}/map?by=district", ids, "แม่เมาะ"),
-        ("profile", "/data/profile", ids, "data-wider"),
-        ("catalogue", "/data", ids, "data-measure"),
+        ("map-provinces", "/data/measures/{}/map", measure_ids, "ภูเก็ต"),
+        ("map-districts", "/data/measures/{}/map?by=district", measure_ids, "แม่เมาะ"),
+        ("profile", "/data/profile", measure_ids, "data-wider"),
+        ("catalogue", "/data", measure_ids, "data-measure"),
     ):
         urls = (page.format(measures[turn % len(measures)]) for turn in range(run.size(REQUESTS, 3) + 1))
         first, *times = (time_request(browser, url, expected) for url in urls)
@@ -110,12 +112,12 @@ def _time_import(run: Run, engine: ProcessEngine, rows: int) -> Iterator[Row]:
 
 
 def _csv_file(rows: int) -> bytes:
-    numbers = random.Random(1)
+    rng = random.Random(1)
     names = [row["province_th"] for row in province_rows()]
     lines = [",".join(["ตัวชี้วัด", "หน่วย", "จังหวัด", *map(str, IMPORTED_YEARS)])]
     for row in range(rows):
         kind, province = divmod(row, len(names))
-        values = (f"{numbers.uniform(3_000, 9_000):.1f}" for _year in IMPORTED_YEARS)
+        values = (f"{rng.uniform(3_000, 9_000):.1f}" for _year in IMPORTED_YEARS)
         lines.append(",".join([f"สินค้าชนิดที่ {kind}", "ตัน", names[province], *values]))
     return "\n".join(lines).encode()
 
@@ -126,10 +128,10 @@ def measure(run: Run) -> Iterator[Row]:
         load_demo(database, folder)
         with closing(Product(database, folder, morning=NOW.isoformat(), prepared=True)) as product:
             create_demo_accounts(product.engine)
-            ids = _fill(product.engine, run.size(MEASURES, 2))
+            measure_ids = _fill(product.engine, run.size(MEASURES, 2))
             with product.engine.reading() as read:
                 values = read.session.scalar(select(func.count(Value.version)))
             yield run.row("data-pages/values", values, unit="values")
             with as_in_production(run, database):
-                yield from _time_pages(run, product, ids)
+                yield from _time_pages(run, product, measure_ids)
             yield from _time_import(run, product.engine, run.size(5_000, 100))

@@ -34,17 +34,20 @@ def fill(office: LoneOffice) -> None:
     for year in range(2023, 2028):
         rows = [
             ProjectRow(uid, name, [ActivityRow(uid, name, 10**8)])
-            for uid, (name, own) in planned.items()
-            if own == year
+            for uid, (name, project_year) in planned.items()
+            if project_year == year
         ]
         with office.engine.unit_of_work() as uow:
-            made = funded_year(uow, office.unit, to_buddhist_year(year), rows=rows)
+            budget_year = funded_year(uow, office.unit, to_buddhist_year(year), rows=rows)
             for month in (1, 4, 7, 9):
                 day = dt.date(year, month, 1)
                 record_reports(
                     uow,
-                    made.id,
-                    [NewReport(key, day, percent=month * 10, obstacles="ฝนตกหนัก") for key in made.projects.values()],
+                    budget_year.id,
+                    [
+                        NewReport(project_id, day, percent=month * 10, obstacles="ฝนตกหนัก")
+                        for project_id in budget_year.projects.values()
+                    ],
                 )
 
 

@@ -1,4 +1,4 @@
-"""Times what a newcomer waits for: the start of the demo and its first pages."""
+"""Times the start of the demo and the first pages that a new user opens."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ STARTS, REQUESTS = 3, 20
 
 
 def _fetch(visitor: requests.Session, url: str) -> str:
-    answer = visitor.get(url)
-    answer.raise_for_status()
-    return answer.text
+    response = visitor.get(url)
+    response.raise_for_status()
+    return response.text
 
 
-def _time_pages(address: str, language: str, times: Mapping[str, Times]) -> None:
+def _time_pages(base_url: str, language: str, times: Mapping[str, Times]) -> None:
     with requests.Session() as visitor:
-        token = html.fromstring(_fetch(visitor, address)).xpath("//input[@name='csrf_token']/@value")[0]
-        visitor.post(f"{address}/demo/switch", {"csrf_token": token, "person": PLANNER, "language": language})
-        inbox = html.fromstring(_fetch(visitor, f"{address}/tasks"))
+        token = html.fromstring(_fetch(visitor, base_url)).xpath("//input[@name='csrf_token']/@value")[0]
+        visitor.post(f"{base_url}/demo/switch", {"csrf_token": token, "person": PLANNER, "language": language})
+        inbox = html.fromstring(_fetch(visitor, f"{base_url}/tasks"))
         assert inbox.get("lang") == language
         pages = {"task": inbox.xpath("//*[@data-row-link]/@href")[0], "help": "/help", "help-search": "/help?q=Excel"}
         for name, path in pages.items():
             for _ in range(REQUESTS):
-                times[f"{name}-{language}"].take(partial(_fetch, visitor, address + path))
+                times[f"{name}-{language}"].take(partial(_fetch, visitor, base_url + path))
 
 
 def measure(run: Run) -> Iterator[Row]:
@@ -44,9 +44,9 @@ def measure(run: Run) -> Iterator[Row]:
     times: dict[str, Times] = defaultdict(Times)
     for _ in range(run.size(STARTS, 1)):
         began = time.perf_counter()
-        with running_demo() as address:
+        with running_demo() as base_url:
             times["start"].wall.append((time.perf_counter() - began) * 1000)
             for language in ("th", "en"):
-                _time_pages(address, language, times)
-    for name, taken in times.items():
-        yield run.row(f"first-visit/{name}", taken.median)
+                _time_pages(base_url, language, times)
+    for name, timings in times.items():
+        yield run.row(f"first-visit/{name}", timings.median)

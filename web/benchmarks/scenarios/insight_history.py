@@ -61,14 +61,14 @@ class Copier:
         return self.originals[name, column, value]
 
     def copy(self, table: str, row: Record, /, **changes: object) -> Record:
-        """Note a copy of a row, with moved times and a new ID."""
+        """Queue a copy of a row for insertion, with shifted times and a new ID."""
         moved = {column: self.move(value) for column, value in row.items() if isinstance(value, dt.datetime)}
         new = row | moved | changes | ({"id": next(self.ids[table])} if table in self.ids else {})
         self.copies[table].append(new)
         return new
 
     def flush(self) -> None:
-        """Insert the copies that were noted."""
+        """Insert the queued copies."""
         for name, table in self.tables.items():
             if rows := self.copies.pop(name, None):
                 self._insert(table, rows)
@@ -93,7 +93,7 @@ class Copier:
 
 def fill(engine: ProcessEngine) -> None:
     """Extend the demo to four finished cycles and one running cycle. The copies' audit hashes do not verify."""
-    dice = random.Random(2571)
+    rng = random.Random(2571)
     areas: dict[str, Any] = {**provinces(), **clusters()}
     with engine.unit_of_work() as uow:
         copier = Copier(uow.session.connection())
@@ -104,21 +104,23 @@ def fill(engine: ProcessEngine) -> None:
             for unit, area in areas.items():
                 if not years_back and unit in {*PROVINCES, NU1}:
                     continue
-                source = dice.choice(PROVINCES) if unit in provinces() else NU1
+                source = rng.choice(PROVINCES) if unit in provinces() else NU1
                 (plan,) = copier.find("plan_document", "plan_key", f"{code}/{source}")
-                copier.move = _mover(plan["opened_at"], dice.uniform(0.6, 1), earlier)
+                copier.move = _mover(plan["opened_at"], rng.uniform(0.6, 1), earlier)
                 (member, *_others) = copier.find("plan_cycle_unit", "unit", source)
-                place = {"name": area.name_th, "region": area.region, "cluster": getattr(area, "cluster", None)}
-                copier.copy("plan_cycle_unit", member, cycle_id=cycle["id"], unit=unit, **place)
+                area_columns = {"name": area.name_th, "region": area.region, "cluster": getattr(area, "cluster", None)}
+                copier.copy("plan_cycle_unit", member, cycle_id=cycle["id"], unit=unit, **area_columns)
                 _copy_plan(copier, plan, cycle, unit)
             copier.flush()
 
 
 def _mover(start: dt.datetime, pace: float, earlier: dt.timedelta) -> Callable[[dt.datetime], dt.datetime]:
+    """Return a function that scales the time since `start` by `pace`, and subtracts `earlier`."""
     return lambda moment: start + (moment - start) * pace - earlier
 
 
 def _cycle(copier: Copier, code: str, years_back: int) -> Record:
+    """Return a copy of a cycle for an earlier year, or the original if `years_back` is 0."""
     (cycle,) = copier.find("plan_cycle", "code", code)
     if not years_back:
         return cycle
@@ -135,18 +137,18 @@ def _copy_plan(copier: Copier, original: Record, cycle: Record, unit: str) -> No
     key = f"{cycle['code']}/{unit}"
     ids: dict[int, int] = {}
     plan = copier.copy("plan_document", original, cycle_id=cycle["id"], unit=unit, plan_key=key)
-    for old in copier.find("bpm_process_instance", "business_key", original["plan_key"]):
-        parent = ids.get(old["parent_id"], old["parent_id"])
-        instance = copier.copy("bpm_process_instance", old, business_key=key, parent_id=parent)
-        ids[old["id"]] = instance["id"]
-        for part in copier.find("bpm_state_part", "instance_id", old["id"]):
+    for original_instance in copier.find("bpm_process_instance", "business_key", original["plan_key"]):
+        parent = ids.get(original_instance["parent_id"], original_instance["parent_id"])
+        instance = copier.copy("bpm_process_instance", original_instance, business_key=key, parent_id=parent)
+        ids[original_instance["id"]] = instance["id"]
+        for part in copier.find("bpm_state_part", "instance_id", original_instance["id"]):
             copier.copy("bpm_state_part", part, instance_id=instance["id"])
         tasks = {
             str(task["id"]): list(_copy_task(copier, task, instance, plan))
-            for task in copier.find("bpm_task", "instance_id", old["id"])
+            for task in copier.find("bpm_task", "instance_id", original_instance["id"])
         }
         instance["history_count"] = 0
-        for entry in copier.find("bpm_history", "instance_id", old["id"]):
+        for entry in copier.find("bpm_history", "instance_id", original_instance["id"]):
             task = json.loads(entry["details"]).get("task")
             for new_task in tasks.get(task, [task]):
                 instance["history_count"] += 1
@@ -165,8 +167,8 @@ def _copy_task(copier: Copier, task: Record, instance: Record, plan: Record) -> 
         task_id = copier.copy("bpm_task", task, wait_id=wait_id, **owner)["id"]
         for step in copier.find("plan_step", "task_id", str(task["id"])):
             copier.copy("plan_step", step, cycle_id=plan["cycle_id"], document_id=plan["id"], task_id=str(task_id))
-        for clock in copier.find("clock_clock", "task_id", task["id"]):
-            clock_id = copier.copy("clock_clock", clock, task_id=task_id, unit=plan["unit"], **owner)["id"]
-            for event in copier.find("clock_event", "clock_id", clock["id"]):
-                copier.copy("clock_event", event, clock_id=clock_id)
+        for deadline in copier.find("clock_clock", "task_id", task["id"]):
+            deadline_id = copier.copy("clock_clock", deadline, task_id=task_id, unit=plan["unit"], **owner)["id"]
+            for event in copier.find("clock_event", "clock_id", deadline["id"]):
+                copier.copy("clock_event", event, clock_id=deadline_id)
         yield task_id

@@ -1,4 +1,4 @@
-"""What the scenarios share: a temporary installation, timed requests and their rows."""
+"""Shared helpers of the scenarios: temporary installations, timed requests and result rows."""
 
 from __future__ import annotations
 
@@ -42,10 +42,10 @@ def as_in_production(run: Run, database: str) -> Iterator[None]:
 def time_request(browser: Any, url: str, expected: str) -> float:
     """Return the milliseconds that a page takes, and check that it contains the expected text."""
     began = time.perf_counter()
-    answer = browser.get(url)
+    response = browser.get(url)
     elapsed = time.perf_counter() - began
-    assert answer.status_code == 200, answer.status  # noqa: PLR2004
-    assert expected in answer.text, f"{url} lacks {expected}"
+    assert response.status_code == 200, response.status  # noqa: PLR2004
+    assert expected in response.text, f"{url} lacks {expected}"
     return elapsed * 1000
 
 

@@ -1,7 +1,7 @@
 """Builds five budget years of every province and cluster, with invented, seeded figures.
 
-Each year has 25 projects, an act, and a spending statement and reports for each quarter. The nation imports a report
-each month. Statements and reports are inserted in bulk, because their commands would take many minutes.
+Each year has 25 projects, a budget act, and a spending statement and progress reports for each quarter. There is one
+national report per month. Statements and reports are inserted in bulk, because their commands would take many minutes.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ PROJECTS, STANDBY, YEARS = 25, 2, 5
 
 
 def build(engine: ProcessEngine, units: Sequence[str]) -> dict[tuple[str, int], int]:
-    """Return the ids of the years up to the clock's day, by unit and fiscal year."""
-    chance = random.Random(2569)
+    """Create the budget years up to the current date, and return their IDs by unit and fiscal year."""
+    rng = random.Random(2569)
     years = {}
     for age in reversed(range(YEARS)):
         with engine.unit_of_work(SYSTEM) as uow:
@@ -43,14 +43,14 @@ def build(engine: ProcessEngine, units: Sequence[str]) -> dict[tuple[str, int], 
                 for month in range(1, 13)
                 if fiscal_month_end(year, month - 1) < today
             }
-            speeds = {unit: chance.uniform(0.6, 1.2) for unit in units}
+            speeds = {unit: rng.uniform(0.6, 1.2) for unit in units}
             for month, day in days.items():
                 figures = {unit: _figures(250 * MILLION, speed * month / 12) for unit, speed in speeds.items()}
                 record_report(uow, "TH", year, day, figures)
         quarters = {month: day for month, day in days.items() if month % 3 == 0 or day == today}
         for unit in units:
             with engine.unit_of_work(SYSTEM) as uow:
-                years[unit, year] = _year(uow, unit, year, quarters, chance)
+                years[unit, year] = _year(uow, unit, year, quarters, rng)
     return years
 
 
@@ -60,12 +60,12 @@ def _figures(budget: int, share: float) -> Figures:
     return Figures(budget, used - paid, paid)
 
 
-def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date], chance: random.Random) -> int:
+def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date], rng: random.Random) -> int:
     rows = [
         ProjectRow(
             f"p{rank}",
             f"โครงการพัฒนาแหล่งน้ำเพื่อการเกษตร แห่งที่ {rank}",
-            [ActivityRow(f"a{rank}", f"ก่อสร้างฝาย แห่งที่ {rank}", chance.randint(1, 20) * MILLION)],
+            [ActivityRow(f"a{rank}", f"ก่อสร้างฝาย แห่งที่ {rank}", rng.randint(1, 20) * MILLION)],
             issue_name=f"ประเด็นการพัฒนาที่ {rank % 4 + 1}",
             owner_name="โครงการชลประทานจังหวัด",
             rank=rank,
@@ -74,7 +74,7 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
     ]
     year_id = open_year(uow, unit, year, rows).id
     activities, start = list(activities_of(uow.session, year_id).values()), fiscal_month_end(year, 0)
-    speeds = {activity: chance.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
+    speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
     requested = {activity: activity.requested or 0 for activity in activities}
     results = {
         activity.uid: (Outcome.Y1 if activity in speeds else Outcome.Y2, requested[activity]) for activity in activities
@@ -98,16 +98,16 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
 
 
 def _statement(uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date, money: Mapping[Any, Figures]) -> None:
-    session, total = uow.session, sum(activity.budget for activity in money.values())
+    session, total = uow.session, sum(figures.budget for figures in money.values())
     blank = dict.fromkeys(("reference", "file_name", "file_sha256", "sha256"), "")
     session.add(statement := Statement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0))
     session.flush()
     lines = [
-        {"statement_id": statement.id, "position": place, "key": activity.uid, "text": activity.name}
+        {"statement_id": statement.id, "position": position, "key": activity.uid, "text": activity.name}
         | {"amount": figures.budget}
         | ({"committed": figures.committed, "paid": figures.paid} if kind == "spending" else {})
         | dict.fromkeys(("umbrella", "category", "code"), "")
-        for place, (activity, figures) in enumerate(money.items(), 1)
+        for position, (activity, figures) in enumerate(money.items(), 1)
     ]
     session.execute(insert(Line), lines)
     ids = dict(session.execute(select(Line.key, Line.id).filter_by(statement_id=statement.id)).all())

@@ -29,12 +29,12 @@ def measure(run: Run) -> Iterator[Row]:
     """Yield the times of the governor's, the national and the public page, the year's table and a project."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder, morning=MORNING)) as product:
         years = build(product.engine, run.size(ALL_UNITS, ("TH-52", "TH-96")))
-        numbers = sorted({year for _unit, year in years})
+        fiscal_years = sorted({year for _unit, year in years})
         with product.engine.unit_of_work() as uow:
-            recompute(uow, [years["TH-52", year] for year in numbers])
-            for year in numbers:
+            recompute(uow, [years["TH-52", year] for year in fiscal_years])
+            for year in fiscal_years:
                 release_year(uow, years["TH-52", year])
-            year_id = years["TH-52", numbers[-1]]
+            year_id = years["TH-52", fiscal_years[-1]]
             project_id = uow.session.scalar(select(YearProject.id).filter_by(year_id=year_id).order_by(YearProject.id))
         with as_in_production(run, database):
             for name, position, path, expected in (
@@ -45,6 +45,9 @@ def measure(run: Run) -> Iterator[Row]:
                 ("project", "province_strategy@TH-52", f"/budget/{year_id}/projects/{project_id}", "data-status"),
             ):
                 browser = product.browser(product.holder(position).actor.id) if position else product.app.test_client()
-                urls = (path.format(year=numbers[turn % len(numbers)]) for turn in range(run.size(REQUESTS, 3) + 1))
+                urls = (
+                    path.format(year=fiscal_years[turn % len(fiscal_years)])
+                    for turn in range(run.size(REQUESTS, 3) + 1)
+                )
                 first, *times = (time_request(browser, url, expected) for url in urls)
                 yield from latency_rows(run, f"monitoring-pages/{name}", times, first=first)

@@ -41,39 +41,39 @@ CHAPTERS = 20  # each with three tables and two images
 WORDS = ("จังหวัด", "พัฒนา", "เกษตร", "ประชาชน", "แหล่งน้ำ", "ส่งเสริม", "การ", "และ", "ชุมชน", "รายได้", "ท่องเที่ยว", " ")
 
 
-def _picture(chance: random.Random, kind: str) -> Any:
+def _picture(rng: random.Random, kind: str) -> Any:
     """Return a distinct 1600 by 1200 image: a smooth JPEG like a photograph, or a PNG with flat areas like a map."""
-    small, file = Image.frombytes("RGB", (160, 120), chance.randbytes(160 * 120 * 3)), io.BytesIO()
+    small, file = Image.frombytes("RGB", (160, 120), rng.randbytes(160 * 120 * 3)), io.BytesIO()
     small.resize((1600, 1200), Image.Resampling.BICUBIC if kind == "jpeg" else Image.Resampling.NEAREST).save(
         file, kind
     )
     return reencode(file.getvalue())
 
 
-def _blocks(chance: random.Random, images: Sequence[Any]) -> Iterator[Block]:
+def _blocks(rng: random.Random, images: Sequence[Any]) -> Iterator[Block]:
     def text(words: int) -> str:
-        return "แผน" + "".join(chance.choices(WORDS, k=words))
+        return "แผน" + "".join(rng.choices(WORDS, k=words))
 
     for years in (3, 5, 8):
         yield paragraph(text(4), kind=BlockKind.HEADING)
         yield from (paragraph(text(100)) for _ in range(17))
         yield Block(runs=(TextRun(text=text(20)), TextRun(footnote=text(10))))
-        yield from (numbered(text(10), level=at % 3) for at in range(6))
-        rows = [[text(4), *(f"{chance.randrange(10**8):,}" for _ in range(years))] for _ in range(25)]
+        yield from (numbered(text(10), level=index % 3) for index in range(6))
+        rows = [[text(4), *(f"{rng.randrange(10**8):,}" for _ in range(years))] for _ in range(25)]
         table = table_of([["รายการ", *map(str, range(2563, 2563 + years))], *rows], header_rows=1)
         yield Block(kind=BlockKind.TABLE, table=table, caption=text(5), source=text(3))
     yield from (Block(kind=BlockKind.IMAGE, image=replace(image, width=80), caption=text(5)) for image in images)
 
 
 def _write_chapters(product: Product, chapters: int) -> None:
-    chance = random.Random(1)
+    rng = random.Random(1)
     store = product.app.extensions[EXTENSION].files
     bring_to_draft(product)
     for _ in range(chapters):
-        encoded = [_picture(chance, kind) for kind in ("jpeg", "png")]
+        encoded = [_picture(rng, kind) for kind in ("jpeg", "png")]
         with product.engine.unit_of_work() as uow:
             images = [add_image(uow, store, LAMPANG, picture) for picture in encoded]
-            blocks = tuple(replace(block, id=f"b{at}") for at, block in enumerate(_blocks(chance, images)))
+            blocks = tuple(replace(block, id=f"b{index}") for index, block in enumerate(_blocks(rng, images)))
             commands.add(uow, LAMPANG, Section(name="ข้อมูล", blocks=blocks))
 
 

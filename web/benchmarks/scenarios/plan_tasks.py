@@ -79,11 +79,11 @@ class TimedTasks:
 
     def _print(self) -> None:
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
-        press, began = Press(self.product.engine, site=""), time.perf_counter()
+        renderer, began = Press(self.product.engine, site=""), time.perf_counter()
         if self.printing_seconds:
-            with patch.object(print_data, "printed", lambda *_given: b"paper"):
-                press.print_due()
-        elif press.print_due():
+            with patch.object(print_data, "printed", lambda *_args: b"paper"):
+                renderer.print_due()
+        elif renderer.print_due():
             self.printing_seconds = time.perf_counter() - began
 
     def _times_of(self, url: str) -> list[float]:
@@ -91,7 +91,7 @@ class TimedTasks:
 
 
 def drafted_plan(product: Product, year: int, projects: int) -> str:
-    """Open a cycle, and return the key of a plan whose draft is ready to be handed in."""
+    """Open a cycle, and return the key of a plan whose draft is ready to be submitted."""
     key = f"{product.open_cycle([content_plans.UNIT], fiscal_year=year, first_year=2571)}/{content_plans.UNIT}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     product.act(key, "close_collection", {"comment": "ปิดรับตามกำหนด"})
@@ -99,8 +99,8 @@ def drafted_plan(product: Product, year: int, projects: int) -> str:
     product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
     with product.engine.unit_of_work() as uow:
         with writing(uow, key) as copy:
-            for item in content_plans.objects(projects, seed=year):
-                copy.add(item)
+            for content_object in content_plans.objects(projects, seed=year):
+                copy.add(content_object)
         for role in BESIDE_CONTENT:
             stored = product.app.extensions[EXTENSION].files.put(io.BytesIO(sample_pdf(f"{key} {role}")))
             attach_file(uow, key, stored, name=f"{role}.pdf", role=role)

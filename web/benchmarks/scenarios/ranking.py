@@ -27,17 +27,17 @@ BRIEF = {"reason": "เกษตรกรในพื้นที่ขาดแ
 
 def _moves(browser: Any, url: str, count: int) -> Iterator[float]:
     """Yield the time of each random move, sent as the page's script sends it."""
-    chance, order = random.Random(1), [f"p{number}" for number in range(PROJECTS)]
+    rng, order = random.Random(1), [f"p{number}" for number in range(PROJECTS)]
     form = {"version": browser.get(f"{url}/version").json["version"], "csrf_token": token_of(browser.client)}
     for _ in range(count):
-        old, new = chance.sample(range(PROJECTS), 2)
-        order.insert(new, order.pop(old))
-        form |= {"uid": order[new], "rank": new + 1}
+        old_index, new_index = rng.sample(range(PROJECTS), 2)
+        order.insert(new_index, order.pop(old_index))
+        form |= {"uid": order[new_index], "rank": new_index + 1}
         began = time.perf_counter()
-        answer = browser.client.post(f"{url}/move", data=form, headers={"Accept": "application/json"})
+        response = browser.client.post(f"{url}/move", data=form, headers={"Accept": "application/json"})
         yield (time.perf_counter() - began) * 1000
-        assert [uid for uid, _total in answer.json["rows"]] == order
-        form["version"] = answer.json["version"]
+        assert [uid for uid, _total in response.json["rows"]] == order
+        form["version"] = response.json["version"]
 
 
 def measure(run: Run) -> Iterator[Row]:
@@ -47,7 +47,9 @@ def measure(run: Run) -> Iterator[Row]:
         amounts = {f"p{number}": MILLION // 2 + number for number in range(PROJECTS)}
         add_projects(office, amounts, activities=2, brief=BRIEF)
         units = [*provinces(), *clusters()]
-        national = submit_cycle(office, {unit: len(range(at, NATIONAL, len(units))) for at, unit in enumerate(units)})
+        national = submit_cycle(
+            office, {unit: len(range(index, NATIONAL, len(units))) for index, unit in enumerate(units)}
+        )
         office.employ("nesdc", "nesdc@TH")
         with as_in_production(run, database):
             browser = office.browser("planner")

@@ -27,13 +27,13 @@ def _request_and_approve(engine: ProcessEngine, build: Callable[[UnitOfWork], An
     with engine.unit_of_work(Actor("demo-th-system-admin")) as uow:
         request = changes.submit(uow, build(uow)).request
         assert request is not None
-        number = request.id
+        request_id = request.id
     with engine.unit_of_work(Actor("demo-th-second-admin")) as uow:
-        changes.approve(uow, number)
+        changes.approve(uow, request_id)
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Yield the median times of two approvals, then those of masking a short and a long text."""
+    """Yield the median times of two approvals, and of masking a short and a long text."""
     approvals: dict[str, Times] = defaultdict(Times)
     for _ in range(run.size(ROUNDS, 1)):
         clock = ManualClock("2026-03-02T02:00:00+00:00")
@@ -42,8 +42,8 @@ def measure(run: Run) -> Iterator[Row]:
                 people.seed(uow.session, uow.now)
             for action in ("appoint", "reminders"):
                 approvals[action].take(partial(_request_and_approve, engine, dict(CASES)[action]))
-    for name, taken in approvals.items():
-        yield run.row(f"shared-rules/approval/{name}", taken.median)
+    for name, timings in approvals.items():
+        yield run.row(f"shared-rules/approval/{name}", timings.median)
     for length in (10_000, 100_000):
         text = (OPINION * (length // len(OPINION) + 1))[:length]
         masking = Times()

@@ -48,8 +48,8 @@ def measure(run: Run) -> Iterator[Row]:
             yield run.row("signals", max(_recompute_all(engine, years) for _ in range(RUNS)), unit="s")
             yield run.row("signals/cpu", (time.process_time() - began) / RUNS, unit="s")
             with engine.reading() as read:
-                items = read.session.scalar(select(func.count(SignalItem.id)))
+                warning_count = read.session.scalar(select(func.count(SignalItem.id)))
                 polls = timeit.repeat(lambda: RecomputeSignals().earliest(read.session), number=1, repeat=20)
-    assert items
-    yield run.row("signals/flagged", items, unit="items")
+    assert warning_count
+    yield run.row("signals/flagged", warning_count, unit="items")
     yield run.row("signals/idle-poll", statistics.median(polls) * 1000)

@@ -1,4 +1,4 @@
-"""Injects faults into the shipped diagrams and counts the refusals."""
+"""Injects faults into the shipped diagrams and counts how many of them validation rejects."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from workflows.processes.definitions import bundle
 
 
 def measure(run: Run) -> Iterator[Row]:
-    """Yield each diagram's search time, then the refusals of each kind of fault. It runs on SQLite in memory."""
+    """Yield each diagram's search time, then the rejections of each kind of fault. This uses SQLite in memory."""
     if run.store.name != "sqlite":
         return
-    made: Counter[str] = Counter()
-    refused: Counter[str] = Counter()
+    injected_counts: Counter[str] = Counter()
+    rejected_counts: Counter[str] = Counter()
     with strict_engine() as engine:
         for process_id in ORDER:
             engine.deploy(bundle(process_id))
@@ -28,9 +28,9 @@ def measure(run: Run) -> Iterator[Row]:
                 with engine.reading() as read:
                     problems = read.deployments.check_proposed(files, goes_back=True)
                 errors = [(problem.rule, problem.element_id) for problem in problems if problem.severity == "error"]
-                made[kind] += 1
-                refused[kind] += bool(errors)
+                injected_counts[kind] += 1
+                rejected_counts[kind] += bool(errors)
                 if len(errors) != 1:
                     run.notes.append(f"{process_id}, {kind} at {element_id}: {errors}")
-    for kind, count in made.items():
-        yield run.row(f"stuck-paths/refused/{kind.replace(' ', '-')}", refused[kind], unit=f"of {count}")
+    for kind, count in injected_counts.items():
+        yield run.row(f"stuck-paths/refused/{kind.replace(' ', '-')}", rejected_counts[kind], unit=f"of {count}")

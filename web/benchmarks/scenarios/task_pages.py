@@ -52,12 +52,20 @@ def _server_time(pages: TaskPages, task: Any) -> int:
 def _complete_in_browser(pages: TaskPages, figures: list[tuple[str, str, float]], task: Any, scene: Any) -> None:
     if scene is None:
         return
-    counted = Clicks(pages, task)
-    counted.open_from_inbox()
+    click_counter = Clicks(pages, task)
+    click_counter.open_from_inbox()
     page = pages.measure(task)
     milliseconds = _server_time(pages, task)
-    counted.complete(scene.outcome, {**scene.variables, "comment": scene.comment})
-    values = (page.start, page.desk_height, page.height, page.controls, milliseconds, counted.clicks, counted.fields)
+    click_counter.complete(scene.outcome, {**scene.variables, "comment": scene.comment})
+    values = (
+        page.start,
+        page.desk_height,
+        page.height,
+        page.controls,
+        milliseconds,
+        click_counter.clicks,
+        click_counter.fields,
+    )
     step = task.element_id
     figures += [(step, name, value) for name, value in zip(UNITS, values, strict=True) if value]
 
@@ -70,9 +78,9 @@ def measure(run: Run) -> Iterator[Row]:
     figures: list[tuple[str, str, float]] = []
     with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright, one_address():
         load_demo(Path(folder))
-        with demo_run(Path(folder)) as demo, served(demo.app) as address:
+        with demo_run(Path(folder)) as demo, served(demo.app) as base_url:
             reach_draft(demo)
-            pages = TaskPages(demo, new_page(launch(playwright), "phone"), address)
+            pages = TaskPages(demo, new_page(launch(playwright), "phone"), base_url)
             demo.visit = partial(_complete_in_browser, pages, figures)
             statutory_path(demo)
     totals: dict[str, float] = defaultdict(float)

@@ -1,6 +1,6 @@
-"""Diagrams that run by themselves, written in sizes: sequences, a fork, many at once, calls inside calls.
+"""Generates fully automatic diagrams: sequences, a fork, a multi-instance task and nested calls.
 
-`ours` says a step as the engine takes it, `plain` as SpiffWorkflow does by itself; the rest is the same file.
+`OURS` writes script tasks in the engine's syntax and `PLAIN` in SpiffWorkflow's. The files are otherwise identical.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ _HEAD: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Dialect:
-    """How a script and a repeated one are written."""
+    """The XML templates for a script and for a multi-instance marker (`many`) in one engine's syntax."""
 
     script: str
     many: str
@@ -37,7 +37,11 @@ PLAIN: Final = Dialect(
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """A diagram by its name: the process to start, and its files in a dialect."""
+    """The structure of a generated diagram.
+
+    It has `steps` tasks in sequence, unless one of the other sizes is set: `branches` of a fork, `many` instances of a
+    multi-instance task, or nested `calls`.
+    """
 
     name: str
     steps: int = 1
@@ -47,12 +51,12 @@ class Shape:
 
     @property
     def process(self) -> str:
-        """The process that is started."""
+        """The ID of the process to start."""
         return f"bench-{self.name}"
 
     @property
     def instances(self) -> int:
-        """How many runs one start makes."""
+        """The number of instances that one start creates."""
         return 1 + self.calls
 
     def files(self, dialect: Dialect) -> Mapping[str, bytes]:
@@ -60,11 +64,11 @@ class Shape:
         if not self.calls:
             return {f"{self.process}.bpmn": self._file(self.process, self._body(dialect))}
         names = [self.process, *(f"{self.process}-{level}" for level in range(1, self.calls + 1))]
-        found = {}
+        bundle = {}
         for name, called in zip(names, [*names[1:], ""], strict=True):
             body = _chain([_call(called)] if called else [_script(dialect, 1)])
-            found[f"{name}.bpmn"] = self._file(name, body)
-        return found
+            bundle[f"{name}.bpmn"] = self._file(name, body)
+        return bundle
 
     def _body(self, dialect: Dialect) -> str:
         if self.branches:
@@ -90,7 +94,7 @@ SHAPES: Final = (
 
 
 def chain_of(elements: int) -> bytes:
-    """Return a diagram of about so many elements, nodes and flows, one after another."""
+    """Return a sequential diagram with about this number of elements, counting nodes and flows."""
     return Shape(f"chain-{elements}", steps=max(1, elements // 2 - 2)).files(OURS)[f"bench-chain-{elements}.bpmn"]
 
 
@@ -110,7 +114,7 @@ def _call(process: str) -> tuple[str, str]:
 def _chain(steps: list[tuple[str, str]]) -> str:
     nodes = [("start", '<bpmn:startEvent id="start">{flows}</bpmn:startEvent>'), *steps]
     nodes.append(("end", '<bpmn:endEvent id="end">{flows}</bpmn:endEvent>'))
-    return _drawn(nodes, [(nodes[at][0], nodes[at + 1][0]) for at in range(len(nodes) - 1)])
+    return _drawn(nodes, [(nodes[index][0], nodes[index + 1][0]) for index in range(len(nodes) - 1)])
 
 
 def _fork(steps: list[tuple[str, str]]) -> str:
@@ -121,20 +125,20 @@ def _fork(steps: list[tuple[str, str]]) -> str:
         ("join", '<bpmn:parallelGateway id="join">{flows}</bpmn:parallelGateway>'),
         ("end", '<bpmn:endEvent id="end">{flows}</bpmn:endEvent>'),
     ]
-    between = [pair for name, _ in steps for pair in (("fork", name), (name, "join"))]
-    return _drawn(nodes, [("start", "fork"), *between, ("join", "end")])
+    branch_flows = [pair for name, _ in steps for pair in (("fork", name), (name, "join"))]
+    return _drawn(nodes, [("start", "fork"), *branch_flows, ("join", "end")])
 
 
 def _drawn(nodes: list[tuple[str, str]], flows: list[tuple[str, str]]) -> str:
-    """Write nodes with the flows at them: SpiffWorkflow reads those only where the nodes name them."""
+    """Return the XML of nodes and flows. Each node lists its own flows, because SpiffWorkflow requires that."""
     incoming: dict[str, list[str]] = {}
     outgoing: dict[str, list[str]] = {}
     for number, (source, target) in enumerate(flows):
         outgoing.setdefault(source, []).append(f"<bpmn:outgoing>flow_{number}</bpmn:outgoing>")
         incoming.setdefault(target, []).append(f"<bpmn:incoming>flow_{number}</bpmn:incoming>")
-    written = [text.format(flows="".join(incoming.get(name, []) + outgoing.get(name, []))) for name, text in nodes]
-    written += [
+    xml_parts = [text.format(flows="".join(incoming.get(name, []) + outgoing.get(name, []))) for name, text in nodes]
+    xml_parts += [
         f'<bpmn:sequenceFlow id="flow_{number}" sourceRef="{source}" targetRef="{target}"/>'
         for number, (source, target) in enumerate(flows)
     ]
-    return "".join(written)
+    return "".join(xml_parts)

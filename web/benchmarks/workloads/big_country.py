@@ -1,9 +1,12 @@
-"""A whole country's work in one database, by bulk SQL in seconds: what lists, searches and boards are measured on.
+"""Fills a database with a whole country's work by bulk SQL, for benchmarks of lists, searches and boards.
 
-76 provinces, 18 clusters, 2,109 people, and at full scale 5,000 plans of 54 cycles, 50,000 runs, 100,000 open and
-400,000 done tasks with their steps and due dates, 2,000,000 lines of history, 1,000,000 messages. The same scale gives
-the same rows on both databases. Titles, roles and stages are those of the shipped diagrams. What is left out: stored
-state (these runs are read, never continued) and the hashes of history (the audit chain does not verify).
+The data has 76 provinces, 18 clusters and 2,109 people. At full scale it has 5,000 plans in 54 cycles, 50,000
+instances, 100,000 open and 400,000 completed tasks with their steps and deadlines, 2,000,000 audit entries and
+1,000,000 notifications. The same scale gives the same rows on both databases. Titles, roles and stages come from the
+shipped diagrams.
+
+The instances have no stored state, so they can be read but not continued. The audit entries have no real hashes, so the
+audit chain does not verify.
 """
 
 from __future__ import annotations
@@ -32,25 +35,28 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 LINES_OF_A_RUN: Final = 40
-_RUNNING: Final = 3  # cycles at a time, whatever stragglers the earlier ones have
+_RUNNING: Final = 3  # older cycles are closed even if some of their plans are unfinished
 _HALF_YEAR: Final = dt.timedelta(days=182)
 
 Progress = Callable[[str], None]
-"""Told what is written next."""
+"""A callback that receives the name of the data that is inserted next."""
 
 
 @dataclass(frozen=True, slots=True)
 class Country:
-    """Who is in it, by position (`province_strategy@TH-52`); everybody signs in with their id and the one password."""
+    """The IDs of the generated people by position, such as `province_strategy@TH-52`.
+
+    Everybody signs in with their ID and the same password.
+    """
 
     people: Mapping[str, list[str]]
 
 
-def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lambda _what: None) -> Country:
+def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lambda _stage: None) -> Country:
     """Fill a database that `workflows.install.open_engine(…, migrate=True, deploy=True)` has prepared.
 
     Raises:
-        NotFresh: It holds work already.
+        NotFresh: The database already contains work.
     """
     if holds_work(engine):
         raise NotFresh
@@ -68,23 +74,26 @@ def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lam
                 elements += _elements(process, deployed.id, uow.deployments.xml(deployed.id))
             _write_helpers(connection, people, elements, scale)
             sql.learn("bench_position", "bench_chair", "bench_kind", "bench_element", "bench_plan")
-            for what, statement in _statements(sql, scale, now):
-                progress(what)
+            for stage, statement in _statements(sql, scale, now):
+                progress(stage)
                 sql.run(statement)
     return Country(people)
 
 
 def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict[str, str]:
-    """Write cycles, two a year, with their units, dates and plans, the newest last; returns names by business key."""
-    homes = [
+    """Insert two cycles a year, oldest first, with their units, due dates and plans.
+
+    Returns the names of the cycles and plans by business key.
+    """
+    planning_units = [
         (code, Level.PROVINCE, province.name_th, province.region, province.cluster)
         for code, province in provinces().items()
     ] + [(code, Level.CLUSTER, cluster.name_th, cluster.region, None) for code, cluster in clusters().items()]
-    count = -(-scale.plans // len(homes))
+    cycle_count = -(-scale.plans // len(planning_units))
     cycles, units, dues = [], [], []
     plans: list[dict[str, object]] = []
-    for number in range(1, count + 1):
-        age = count - number
+    for number in range(1, cycle_count + 1):
+        age = cycle_count - number
         year = 2571 - age // 2
         kind = CycleKind.REVISION if age % 2 else CycleKind.NEW_PLAN
         code = f"FY{year}-{'REV' if age % 2 else 'NEW'}"
@@ -102,7 +111,7 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
             for step in CALENDAR
             for due in [opened + dt.timedelta(days=step.days)]
         ]
-        for unit, level, name, region, cluster in homes:
+        for unit, level, name, region, cluster in planning_units:
             units.append(
                 {"cycle_id": number, "unit": unit, "level": str(level), "name": name, "region": region}
                 | {"cluster": cluster}
@@ -126,7 +135,7 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
 
 @dataclass(frozen=True, slots=True)
 class _Element:
-    """A step of a diagram at one of the positions that it may be waiting for."""
+    """A user task of a diagram, paired with one of its possible candidate positions."""
 
     definition_id: int
     level: str
@@ -134,7 +143,7 @@ class _Element:
     element_id: str
     name: str
     stage: str
-    position: str  # with {unit}, {home} (the province) and {region}
+    position: str  # a pattern that can contain {unit}, {home} (the province) and {region}
 
 
 def _elements(process_id: str, definition_id: int, diagram: bytes) -> Iterator[_Element]:
@@ -144,19 +153,24 @@ def _elements(process_id: str, definition_id: int, diagram: bytes) -> Iterator[_
             for level in levels:
                 for position in _positions_of(process_id, step.element_id, level):
                     yield _Element(
-                        definition_id, level, process_id, step.element_id, step.name,
-                        stage_of(process_id, step.element_id), position,
-                    )  # fmt: skip
+                        definition_id,
+                        level,
+                        process_id,
+                        step.element_id,
+                        step.name,
+                        stage_of(process_id, step.element_id),
+                        position,
+                    )
 
 
 def _positions_of(process_id: str, element_id: str, level: str) -> list[str]:
-    """Return the positions that a step of the shipped diagrams waits for, as patterns."""
+    """Return the patterns of the candidate positions of a step in the shipped diagrams."""
     office, head, body = (
         ("province_strategy", "governor", "province_committee")
         if level == "province"
         else ("cluster_office", "cluster_head", "cluster_committee")
     )
-    partners = [f"{role}@{{home}}-{mark}" for mark, role, *_ in PARTNERS]
+    partners = [f"{role}@{{home}}-{suffix}" for suffix, role, *_ in PARTNERS]
     special = {
         "decide_review": [f"{body}@{{unit}}"],
         "committee_resolution": [f"{body}@{{unit}}"],
@@ -183,7 +197,10 @@ def _positions_of(process_id: str, element_id: str, level: str) -> list[str]:
 def _write_helpers(
     connection: Connection, people: Mapping[str, list[str]], elements: list[_Element], scale: Scale
 ) -> None:
-    """Write what the bulk statements join: chairs by position, steps by process and level, plans by number."""
+    """Create the temporary tables that the bulk statements join.
+
+    They list holders by position (`bench_chair`), steps by process and level, and plans by number.
+    """
     for statement in (
         "CREATE TEMPORARY TABLE bench_position (position TEXT PRIMARY KEY, chairs INTEGER)",
         "CREATE TEMPORARY TABLE bench_chair (position TEXT, n INTEGER, person TEXT, PRIMARY KEY (position, n))",
@@ -196,14 +213,14 @@ def _write_helpers(
         connection.execute(text(statement))
     connection.execute(
         text("INSERT INTO bench_position VALUES (:position, :chairs)"),
-        [{"position": position, "chairs": len(held)} for position, held in people.items()],
+        [{"position": position, "chairs": len(holders)} for position, holders in people.items()],
     )
     connection.execute(
         text("INSERT INTO bench_chair VALUES (:position, :n, :person)"),
         [
-            {"position": position, "n": n, "person": person}
-            for position, held in people.items()
-            for n, person in enumerate(held)
+            {"position": position, "n": index, "person": person}
+            for position, holders in people.items()
+            for index, person in enumerate(holders)
         ],
     )
     kinds: dict[tuple[int, str], list[_Element]] = {}
@@ -211,42 +228,56 @@ def _write_helpers(
         kinds.setdefault((element.definition_id, element.level), []).append(element)
     connection.execute(
         text("INSERT INTO bench_kind VALUES (:definition, :level, :steps)"),
-        [{"definition": kind[0], "level": kind[1], "steps": len(found)} for kind, found in kinds.items()],
+        [{"definition": kind[0], "level": kind[1], "steps": len(steps)} for kind, steps in kinds.items()],
     )
     connection.execute(
         text("INSERT INTO bench_element VALUES (:definition, :level, :n, :process, :element, :name, :stage, :p)"),
         [
-            {"definition": one.definition_id, "level": one.level, "n": n, "name": one.name}
-            | {"process": one.process_id, "element": one.element_id, "stage": one.stage, "p": one.position}
-            for found in kinds.values()
-            for n, one in enumerate(found)
+            {"definition": step.definition_id, "level": step.level, "n": index, "name": step.name}
+            | {"process": step.process_id, "element": step.element_id, "stage": step.stage, "p": step.position}
+            for steps in kinds.values()
+            for index, step in enumerate(steps)
         ],
     )
     leads = {province.cluster: code for code, province in provinces().items() if province.leads}
-    homes = {code: code for code in provinces()} | leads
-    places = {code: province.region for code, province in provinces().items()}
-    places |= {code: cluster.region for code, cluster in clusters().items()}
-    assert set(places.values()) <= set(regions())
-    found_plans = connection.execute(
+    province_by_unit = {code: code for code in provinces()} | leads
+    region_by_unit = {code: province.region for code, province in provinces().items()}
+    region_by_unit |= {code: cluster.region for code, cluster in clusters().items()}
+    assert set(region_by_unit.values()) <= set(regions())
+    plan_rows = connection.execute(
         text(
             "SELECT d.id, d.cycle_id, d.unit, d.level, d.plan_key, d.state, c.opened_at FROM plan_document d"
             " JOIN plan_cycle c ON c.id = d.cycle_id ORDER BY d.id"
-        ).columns(Document.id, Document.cycle_id, Document.unit, Document.level, Document.plan_key, Document.state,
-                  Cycle.opened_at)
-    ).all()  # fmt: skip
+        ).columns(
+            Document.id,
+            Document.cycle_id,
+            Document.unit,
+            Document.level,
+            Document.plan_key,
+            Document.state,
+            Cycle.opened_at,
+        )
+    ).all()
     connection.execute(
         text("INSERT INTO bench_plan VALUES (:n, :d, :c, :unit, :level, :home, :region, :key, :opened, :is_open)"),
         [
-            {"n": n, "d": row.id, "c": row.cycle_id, "unit": row.unit, "level": row.level, "home": homes[row.unit]}
-            | {"region": places[row.unit], "key": row.plan_key, "opened": int(row.opened_at.timestamp())}
-            | {"is_open": int(n >= scale.plans - scale.open_plans)}
-            for n, row in enumerate(found_plans)
+            {
+                "n": index,
+                "d": row.id,
+                "c": row.cycle_id,
+                "unit": row.unit,
+                "level": row.level,
+                "home": province_by_unit[row.unit],
+            }
+            | {"region": region_by_unit[row.unit], "key": row.plan_key, "opened": int(row.opened_at.timestamp())}
+            | {"is_open": int(index >= scale.plans - scale.open_plans)}
+            for index, row in enumerate(plan_rows)
         ],
     )
 
 
 def _statements(sql: Sql, scale: Scale, now: dt.datetime) -> Iterator[tuple[str, str]]:
-    """Yield what is written, and the statement that writes it, in the order of the foreign keys."""
+    """Yield each bulk statement with a progress label, in the order of the foreign keys."""
     from web.benchmarks.workloads import country_statements as statements
 
     seconds = int(now.timestamp())

@@ -1,4 +1,4 @@
-"""Many rows in little time: copies of a row that the product itself wrote, made inside the database."""
+"""Creates many rows quickly, by cloning rows that the product wrote inside the database."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ _CHUNK: Final = 100_000
 
 
 def clone(connection: Connection, table: str, where: str, count: int, changes: Mapping[str, str]) -> None:
-    """Insert copies of the rows of a table that match, numbered `n` from 1 to `count`.
+    """Insert copies of a table's matching rows, numbered `n` from 1 to `count`.
 
     Args:
-        connection: In a transaction.
+        connection: A connection with an open transaction.
         table: The table's name.
-        where: Which rows are copied, as SQL.
-        count: How many copies of each.
-        changes: SQL for the columns that differ, over `n` and the copied row.
+        where: The SQL condition that selects the rows to copy.
+        count: The number of copies of each row.
+        changes: SQL expressions for the columns that differ. They can use `n` and the original's columns.
     """
     columns = [column.name for column in Base.metadata.tables[table].columns]
     values = ", ".join(changes.get(name, name) for name in columns)
@@ -42,7 +42,7 @@ def clone(connection: Connection, table: str, where: str, count: int, changes: M
 
 
 def settle(url: str) -> None:
-    """Let PostgreSQL look at what was filled in, as its own housekeeping does sooner or later; SQLite has none."""
+    """Do the maintenance that would follow a bulk insert: VACUUM ANALYZE, or a WAL checkpoint on SQLite."""
     database = open_database(url)
     try:
         with closing(database.raw_connection()) as connection:

@@ -1,4 +1,4 @@
-"""A province with plans of several sizes and years, among a nation's sealed projects: what content is measured on."""
+"""Builds the data for the content benchmarks: one province's plans, and other provinces' sealed projects."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ REVISED: Final = "ต่อยอด"
 
 
 class Office:
-    """Opens plans without their processes, each in a cycle of its own, and writes them by the product's commands."""
+    """Creates plans through the product's commands, each in its own cycle and without a process instance."""
 
     def __init__(self, engine: ProcessEngine) -> None:
         self._engine = engine
@@ -45,38 +45,40 @@ class Office:
             self.people: Mapping[str, list[str]] = populate(uow.session.connection(), uow.now)
 
     def plan(self, objects: Iterable[Item[Body]] = (), *, later: int = 0) -> str:
-        """Open a plan of the province with some content, its years so much later; returns its key."""
+        """Create a plan with the given content and return its key. `later` shifts its period by that many years."""
         with self._engine.unit_of_work() as uow:
             (document,) = self._open(uow, [plans.UNIT], later)
-            with writing(uow, document.plan_key) as copy:
-                for item in objects:
-                    copy.add(item)
+            with writing(uow, document.plan_key) as working_copy:
+                for content_object in objects:
+                    working_copy.add(content_object)
             return document.plan_key
 
     def announce(self, key: str) -> None:
-        """Let a plan be last year's."""
+        """Seal a plan and mark it as announced, so that it serves as the previous year's plan."""
         self.seal(key, EditionState.DECIDED)
         with self._engine.unit_of_work() as uow:
             lifecycle.get_document(uow.session, key).state = DocumentState.ANNOUNCED
 
     def revise(self, key: str, projects: int, *, first: int = 0) -> None:
-        """Let every tenth of so many projects lose an activity, and its name begin with `REVISED`."""
-        with self._engine.unit_of_work() as uow, writing(uow, key) as copy:
-            for at in range(first, projects, 10):
-                project, activity, *_others = copy.part(plans.uid(Kind.PROJECT, at)).items.values()
-                copy.change(project.uid, replace(project.body, name=f"{REVISED}{project.body.name}"))
-                copy.remove(activity.uid)
+        """Remove an activity from every tenth project, and prefix that project's name with `REVISED`."""
+        with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
+            for index in range(first, projects, 10):
+                project, activity, *_others = working_copy.part(plans.uid(Kind.PROJECT, index)).items.values()
+                working_copy.change(project.uid, replace(project.body, name=f"{REVISED}{project.body.name}"))
+                working_copy.remove(activity.uid)
 
     def rewrite(self, key: str, uid: str) -> None:
-        """Let every fifth paragraph of a chapter begin and end with `REVISED`."""
-        with self._engine.unit_of_work() as uow, writing(uow, key) as copy:
-            (chapter,), word = copy.part(uid).every(Section), Run(text=REVISED)
+        """Add `REVISED` to the start and end of every fifth paragraph of a chapter."""
+        with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
+            (chapter,), word = working_copy.part(uid).every(Section), Run(text=REVISED)
             blocks = enumerate(chapter.body.blocks)
-            anew = tuple(one if at % 5 else replace(one, runs=(word, *one.runs, word)) for at, one in blocks)
-            copy.change(uid, replace(chapter.body, blocks=anew))
+            revised_blocks = tuple(
+                block if index % 5 else replace(block, runs=(word, *block.runs, word)) for index, block in blocks
+            )
+            working_copy.change(uid, replace(chapter.body, blocks=revised_blocks))
 
     def seal(self, key: str, state: EditionState = EditionState.SUBMITTED) -> None:
-        """Do in one transaction what content adds to a hand-over: look for findings, seal, index."""
+        """Check, seal and index a plan's content in one transaction, as a submission does."""
         with self._engine.unit_of_work() as uow:
             session = uow.session
             edition = lifecycle.last_edition(session, lifecycle.get_document(session, key))
@@ -87,34 +89,44 @@ class Office:
             lifecycle.seal(session, edition, state, now=uow.now)
 
     def file_of(self, key: str) -> int:
-        """Return the id of the file of a plan's content."""
+        """Return the ID of a plan's content file."""
         with self._engine.reading() as read:
             return content_file(read, key)[1].id
 
     def nation(self, units: Sequence[str], projects: int) -> None:
-        """Let some provinces have submitted so many projects together; only what is searched of them is written."""
-        dice = random.Random(2575)  # noqa: S311 - no secret
+        """Spread submitted projects over the given provinces, writing only the rows that searches read."""
+        rng = random.Random(2575)  # noqa: S311 - no secret
         with self._engine.unit_of_work() as uow:
             for document in self._open(uow, units, 0):
                 edition, file = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now), document.unit
                 sealing.name_in_draft(uow.session, edition, file.encode(), actor=SYSTEM, now=uow.now)
                 edition.state, edition.sealed_at, document.submitted_at = EditionState.SUBMITTED, uow.now, uow.now
-                same = {"sha256": hashlib.sha256(file.encode()).hexdigest(), "satang": 10**8}
-                empty = dict.fromkeys(("leads", "places", "offices", "areas", "points"), "")
+                shared_columns = {"sha256": hashlib.sha256(file.encode()).hexdigest(), "satang": 10**8}
+                empty_columns = dict.fromkeys(("leads", "places", "offices", "areas", "points"), "")
                 rows = [
-                    {"uid": plans.uid(Kind.PROJECT, at), "position": at, "name": name, "words": name, **same, **empty}
-                    for at in range(-(-projects // len(units)))
-                    for name in [plans.name(dice)]
+                    {
+                        "uid": plans.uid(Kind.PROJECT, index),
+                        "position": index,
+                        "name": name,
+                        "words": name,
+                        **shared_columns,
+                        **empty_columns,
+                    }
+                    for index in range(-(-projects // len(units)))
+                    for name in [plans.name(rng)]
                 ]
                 uow.session.connection().execute(insert(SealedProject), rows)
 
     def _open(self, uow: UnitOfWork, units: Sequence[str], later: int) -> list[Document]:
-        new = cycles.NewCycle(
-            fiscal_year=next(self._years), kind=CycleKind.NEW_PLAN, plan_from=2571 + later, plan_to=2575 + later,
+        new_cycle = cycles.NewCycle(
+            fiscal_year=next(self._years),
+            kind=CycleKind.NEW_PLAN,
+            plan_from=2571 + later,
+            plan_to=2575 + later,
             units=units_for_cycle(uow.session, units, uow.now),
-        )  # fmt: skip
-        cycle = cycles.create_cycle(uow.session, new, actor=SYSTEM, now=uow.now)
-        opened = cycles.open_plans(uow.session, cycle, cycles.units_of(uow.session, cycle))
-        for document in opened:
+        )
+        cycle = cycles.create_cycle(uow.session, new_cycle, actor=SYSTEM, now=uow.now)
+        documents = cycles.open_plans(uow.session, cycle, cycles.units_of(uow.session, cycle))
+        for document in documents:
             document.state = DocumentState.DRAFTING
-        return opened
+        return documents

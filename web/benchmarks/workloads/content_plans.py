@@ -31,9 +31,19 @@ FRAME: Final = Frame(
 _ISSUES, _GUIDELINES, _INDICATORS, _SETS = 5, 15, 40, 10
 _DEEDS: Final = ("ก่อสร้าง", "ปรับปรุง", "พัฒนา", "ซ่อมแซม", "ขยาย", "ฟื้นฟู", "ยกระดับ", "เพิ่มประสิทธิภาพ")
 _THINGS: Final = (
-    "ถนนคอนกรีตเสริมเหล็ก", "ฝายน้ำล้น", "ระบบประปา", "อ่างเก็บน้ำ", "แหล่งท่องเที่ยว", "ตลาดชุมชน", "แนวกันไฟป่า",
-    "ศูนย์เรียนรู้เกษตรอินทรีย์", "สะพานข้ามลำห้วย", "คลองส่งน้ำ", "ศูนย์ดูแลผู้สูงอายุ", "โรงคัดแยกขยะ",
-)  # fmt: skip
+    "ถนนคอนกรีตเสริมเหล็ก",
+    "ฝายน้ำล้น",
+    "ระบบประปา",
+    "อ่างเก็บน้ำ",
+    "แหล่งท่องเที่ยว",
+    "ตลาดชุมชน",
+    "แนวกันไฟป่า",
+    "ศูนย์เรียนรู้เกษตรอินทรีย์",
+    "สะพานข้ามลำห้วย",
+    "คลองส่งน้ำ",
+    "ศูนย์ดูแลผู้สูงอายุ",
+    "โรงคัดแยกขยะ",
+)
 _AIMS: Final = ("", "เพื่อการเกษตร", "เพื่อลดภัยแล้ง", "เชื่อมแหล่งผลิต", "อย่างยั่งยืน", "เพื่อสร้างรายได้", "ของวิสาหกิจชุมชน")
 _VILLAGES: Final = ("ป่า", "ทุ่ง", "หนอง", "ห้วย", "สัน", "ดอน", "ท่า", "วัง", "นา", "ปง")
 _CALLED: Final = ("ตาล", "ม่วง", "หลวง", "งาม", "ทอง", "แก้ว", "บัว", "ไผ่", "เหนือ", "ใหม่", "กลาง", "ยาง")
@@ -41,67 +51,79 @@ _WORDS: Final = (*_DEEDS, *_THINGS, "จังหวัด", "ประชาช
 
 
 def objects(projects: int, chapters: int = 60, *, seed: int = 2571) -> Iterator[Item[Body]]:
-    """Yield a plan, parents first and the same each time; a tenth of its projects lack something."""
-    dice = random.Random(seed)  # noqa: S311 - no secret
-    for at in range(chapters):
-        blocks = (Block(id=f"p{n}", runs=(Run(text=text(dice, 250)),)) for n in range(15 if at else 25))
-        yield Item(uid=uid(Kind.SECTION, at), body=Section(name=text(dice, 30), blocks=tuple(blocks)))
-    for at in range(_ISSUES):
-        yield Item(uid=uid(Kind.NEED, at), body=Need(name=text(dice, 80), links=(_link(Kind.ISSUE, at),)))
-        yield Item(uid=uid(Kind.ISSUE, at), body=Issue(name=text(dice, 50), objectives=text(dice, 200)))
-    for at in range(_GUIDELINES):
+    """Yield the objects of a reproducible plan, parents first. A tenth of its projects are incomplete."""
+    rng = random.Random(seed)  # noqa: S311 - no secret
+    for index in range(chapters):
+        blocks = (Block(id=f"p{offset}", runs=(Run(text=text(rng, 250)),)) for offset in range(15 if index else 25))
+        yield Item(uid=uid(Kind.SECTION, index), body=Section(name=text(rng, 30), blocks=tuple(blocks)))
+    for index in range(_ISSUES):
+        yield Item(uid=uid(Kind.NEED, index), body=Need(name=text(rng, 80), links=(_link(Kind.ISSUE, index),)))
+        yield Item(uid=uid(Kind.ISSUE, index), body=Issue(name=text(rng, 50), objectives=text(rng, 200)))
+    for index in range(_GUIDELINES):
         yield Item(
-            uid=uid(Kind.GUIDELINE, at), parent=uid(Kind.ISSUE, at % _ISSUES), body=Guideline(name=text(dice, 60))
+            uid=uid(Kind.GUIDELINE, index), parent=uid(Kind.ISSUE, index % _ISSUES), body=Guideline(name=text(rng, 60))
         )
-    for at in range(_INDICATORS):
-        values = tuple(YearValue(year=year, target=Decimal(at + n)) for n, year in enumerate(FRAME.years))
-        baseline = Baseline(value=Decimal(at), year=FRAME.first_year - 2) if at % 10 else None
-        body = Indicator(name=text(dice, 50), unit="ร้อยละ", source="สำนักงานสถิติ", baseline=baseline, values=values)
-        yield Item(uid=uid(Kind.INDICATOR, at), parent=uid(Kind.ISSUE, at % _ISSUES), body=body)
-    for its_set in range(_SETS):
-        yield Item(uid=uid(Kind.PROJECT_SET, its_set), body=ProjectSet(name=text(dice, 40)))
-        for at in range(its_set, projects, _SETS):
-            yield from _project(dice, at)
+    for index in range(_INDICATORS):
+        values = tuple(YearValue(year=year, target=Decimal(index + offset)) for offset, year in enumerate(FRAME.years))
+        baseline = Baseline(value=Decimal(index), year=FRAME.first_year - 2) if index % 10 else None
+        body = Indicator(name=text(rng, 50), unit="ร้อยละ", source="สำนักงานสถิติ", baseline=baseline, values=values)
+        yield Item(uid=uid(Kind.INDICATOR, index), parent=uid(Kind.ISSUE, index % _ISSUES), body=body)
+    for set_index in range(_SETS):
+        yield Item(uid=uid(Kind.PROJECT_SET, set_index), body=ProjectSet(name=text(rng, 40)))
+        for index in range(set_index, projects, _SETS):
+            yield from _project(rng, index)
 
 
 def uid(kind: Kind, at: int) -> str:
-    """Return the uid of the object of a kind with this number, from 0."""
+    """Return the UID of the object with this kind and zero-based index."""
     return uid_of("bench", str(kind), at)
 
 
 def name(dice: random.Random) -> str:
-    """Return what a project is called."""
-    deed, thing, aim, *village = (dice.choice(words) for words in (_DEEDS, _THINGS, _AIMS, _VILLAGES, _CALLED))
-    return f"โครงการ{deed}{thing}{aim} บ้าน{''.join(village)} หมู่ที่ {dice.randint(1, 14)}"
+    """Return a random project name."""
+    verb, facility, aim, *village = (dice.choice(words) for words in (_DEEDS, _THINGS, _AIMS, _VILLAGES, _CALLED))
+    return f"โครงการ{verb}{facility}{aim} บ้าน{''.join(village)} หมู่ที่ {dice.randint(1, 14)}"
 
 
 def text(dice: random.Random, signs: int) -> str:
-    """Return Thai words, about so many signs of them."""
+    """Return about `length` characters of random Thai words."""
     return "".join(dice.choices(_WORDS, k=signs // 9)).strip()
 
 
-def _project(dice: random.Random, at: int) -> Iterator[Item[Body]]:
-    own, is_whole = uid(Kind.PROJECT, at), at % 10 != 1
+def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
+    project_uid, is_complete = uid(Kind.PROJECT, index), index % 10 != 1
     body = Project(
-        name=name(dice), reason=text(dice, 200), objectives=text(dice, 100), output=text(dice, 60),
-        outcome=text(dice, 60), target_group=text(dice, 30), first_year=FRAME.first_year, last_year=FRAME.last_year,
-        links=(_link(Kind.GUIDELINE, at % _GUIDELINES), _link(Kind.INDICATOR, at % _INDICATORS))[: 1 + is_whole],
-        places=(dice.choice(_places()),) if is_whole else (),
+        name=name(rng),
+        reason=text(rng, 200),
+        objectives=text(rng, 100),
+        output=text(rng, 60),
+        outcome=text(rng, 60),
+        target_group=text(rng, 30),
+        first_year=FRAME.first_year,
+        last_year=FRAME.last_year,
+        links=(_link(Kind.GUIDELINE, index % _GUIDELINES), _link(Kind.INDICATOR, index % _INDICATORS))[
+            : 1 + is_complete
+        ],
+        places=(rng.choice(_places()),) if is_complete else (),
         parties=(Party(name="โครงการชลประทานลำปาง", unit=f"{UNIT}-A8"),),
-    )  # fmt: skip
-    yield Item(uid=own, parent=uid(Kind.PROJECT_SET, at % _SETS), body=body)
-    for n in range(3):
-        money = (Money(year=year, satang=dice.randint(1, 900) * 10**6, source="งบจังหวัด") for year in FRAME.years[n:])
+    )
+    yield Item(uid=project_uid, parent=uid(Kind.PROJECT_SET, index % _SETS), body=body)
+    for offset in range(3):
+        money = (
+            Money(year=year, satang=rng.randint(1, 900) * 10**6, source="งบจังหวัด") for year in FRAME.years[offset:]
+        )
         yield Item(
-            uid=uid(Kind.ACTIVITY, 3 * at + n), parent=own, body=Activity(name=text(dice, 40), money=tuple(money))
+            uid=uid(Kind.ACTIVITY, 3 * index + offset),
+            parent=project_uid,
+            body=Activity(name=text(rng, 40), money=tuple(money)),
         )
 
 
-def _link(kind: Kind, at: int) -> Link:
-    return Link(kind=kind, uid=uid(kind, at))
+def _link(kind: Kind, index: int) -> Link:
+    return Link(kind=kind, uid=uid(kind, index))
 
 
 @cache
 def _places() -> list[Place]:
     areas = Areas(UNIT)
-    return [Place(text=one, area=areas.in_text(one).area) for one in names_within([UNIT])]
+    return [Place(text=area_name, area=areas.in_text(area_name).area) for area_name in names_within([UNIT])]

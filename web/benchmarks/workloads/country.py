@@ -1,4 +1,4 @@
-"""The big country for the measures that read: filled once a run and store, kept for the next measure of the run."""
+"""Provides the country-sized database for read-only benchmarks. It is filled once per store and then reused."""
 
 from __future__ import annotations
 
@@ -17,39 +17,39 @@ ROLES: Final = {
     "planner": "province_strategy@TH-52",
     "governor": "governor@TH-52",
     "agency": "agency@TH-52-A1",
-    "ministry": "nesdc@TH",  # the desk to which every plan of the country comes
+    "ministry": "nesdc@TH",  # the office that receives every plan in the country
 }
-"""In whose names pages are asked for: by what they are, the position."""
+"""The positions of the users who request pages, by role."""
 
 QUICK_ROLES: Final = ("planner", "ministry")
 
 
 @dataclass(frozen=True, slots=True)
 class Filled:
-    """A filled database, and who is in it."""
+    """The URL of a filled database, and the people in it."""
 
     url: str
     country: Country
 
     def person(self, role: str) -> str:
-        """Return one of those who hold the position of a role."""
+        """Return the ID of a person who holds the role's position."""
         return self.country.people[ROLES[role]][0]
 
     def logins(self, run: Run) -> dict[str, str]:
-        """Return by role who is signed in for a run."""
+        """Return the login to use for each role. A quick run has fewer roles."""
         return {role: self.person(role) for role in run.size(tuple(ROLES), QUICK_ROLES)}
 
 
 def filled(run: Run) -> Filled:
-    """Return a database with 100,000 open and 400,000 done tasks; a quick run has a fiftieth of them."""
-    found = run.store.kept.get("country")
-    if not isinstance(found, Filled):
+    """Return a database with 100,000 open and 400,000 completed tasks, or a fiftieth of that in a quick run."""
+    database = run.store.kept.get("country")
+    if not isinstance(database, Filled):
         url = run.store.database()
         engine = open_engine(url, deploy=True)
         try:
-            found = Filled(url, fill(engine, run.size(FULL, QUICK)))
+            database = Filled(url, fill(engine, run.size(FULL, QUICK)))
         finally:
             engine.close()
         settle(url)
-        run.store.kept["country"] = found
-    return found
+        run.store.kept["country"] = database
+    return database

@@ -1,4 +1,4 @@
-"""The invented people of the country of the measurements: 2,109 holders of real positions in 76 provinces."""
+"""Generates the people for the benchmarks: 2,109 invented holders of real positions in 76 provinces."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from workflows.organization.roles import UnitKind, group
 from workflows.organization.search_index import write_words
 
 PASSWORD: Final = "วัดความเร็ว ทั้งประเทศ"  # noqa: S105 - see below
-"""Of every account: the databases of the measurements are thrown away."""
+"""The password of every account. It is not secret, because the benchmark databases are temporary."""
 
-PARTNERS: Final = (  # of each province: mark, role, kind, sector, owes data, name
+PARTNERS: Final = (  # each province's partners: code suffix, role, kind, sector, whether it supplies data, name
     ("A1", "agency", UnitKind.AGENCY, "regional", True, "สำนักงานเกษตรและสหกรณ์จังหวัด{name}"),
     ("A2", "agency", UnitKind.AGENCY, "regional", True, "สำนักงานโยธาธิการและผังเมืองจังหวัด{name}"),
     ("A3", "agency", UnitKind.AGENCY, "regional", True, "สำนักงานสาธารณสุขจังหวัด{name}"),
@@ -47,18 +47,18 @@ _LAST: Final = ("ใจดี", "แสงทอง", "คำปัน", "วง
 
 
 def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]]:
-    """Write partners of provinces, people in their positions and accounts; returns person ids by position."""
+    """Insert partner organisations, people, appointments and accounts. Return the people's IDs by position."""
     _write_partners(connection)
-    chairs: dict[str, list[str]] = {}
-    people, holdings, accounts = [], [], []
-    secret = hash_password(PASSWORD)  # once: a hash is meant to be slow
+    holders: dict[str, list[str]] = {}
+    people, appointments, accounts = [], [], []
+    password_hash = hash_password(PASSWORD)  # only once, because hashing is deliberately slow
     since = now - dt.timedelta(days=3650)
     for number, position in enumerate(_positions()):
         person = f"p{number:04}"
-        chairs.setdefault(position, []).append(person)
+        holders.setdefault(position, []).append(person)
         name = f"{_FIRST[number % len(_FIRST)]} {_LAST[number // len(_FIRST) % len(_LAST)]} ({number}, สมมติ)"
         people.append({"id": person, "name": name})
-        holdings.append(
+        appointments.append(
             {
                 "person_id": person,
                 "position": position,
@@ -68,51 +68,51 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
                 "end_reason": "",
             }
         )
-        accounts.append({"person_id": person, "login": person, "password_hash": secret, "created_at": since})
+        accounts.append({"person_id": person, "login": person, "password_hash": password_hash, "created_at": since})
     connection.execute(insert(Person), people)
-    connection.execute(insert(Holding), holdings)
+    connection.execute(insert(Holding), appointments)
     connection.execute(insert(Account), accounts)
     write_words(connection, people=[row["id"] for row in people])
-    return chairs
+    return holders
 
 
 def _write_partners(connection: Connection) -> None:
     units, positions = [], []
     for province in provinces().values():
-        for mark, role, kind, sector, owes, name in PARTNERS:
-            code = f"{province.code}-{mark}"
+        for suffix, role, kind, sector, owes_data, name in PARTNERS:
+            code = f"{province.code}-{suffix}"
             units.append(
                 {
                     "code": code,
                     "kind": str(kind),
                     "name_th": name.format(name=province.name_th),
-                    "name_en": f"{mark} of {province.name_en}",
+                    "name_en": f"{suffix} of {province.name_en}",
                     "parent": province.code,
                     "sector": sector,
-                    "owes_data": owes,
+                    "owes_data": owes_data,
                 }
             )
             positions.append({"code": group(role, code), "role": role, "unit": code})
     connection.execute(insert(Unit), units)
     connection.execute(insert(Position), positions)
-    write_words(connection, units=[unit["unit"] for unit in positions])
+    write_words(connection, units=[position["unit"] for position in positions])
 
 
 def _positions() -> Iterator[str]:
-    """Yield every chair: a position as often as people hold it."""
-    for role, chairs in _NATION.items():
-        yield from [group(role, NATION)] * chairs
+    """Yield each position once for every person who holds it."""
+    for role, headcount in _NATION.items():
+        yield from [group(role, NATION)] * headcount
     for region in regions():
         yield from [group("regional_subcommittee", region)] * 3
     for cluster in clusters():
-        for role, chairs in _CLUSTER.items():
-            yield from [group(role, cluster)] * chairs
+        for role, headcount in _CLUSTER.items():
+            yield from [group(role, cluster)] * headcount
     for province in provinces().values():
         yield from _positions_of(province)
 
 
 def _positions_of(province: Province) -> Iterator[str]:
-    for role, chairs in _PROVINCE.items():
-        yield from [group(role, province.code)] * chairs
-    for mark, role, *_ in PARTNERS:
-        yield group(role, f"{province.code}-{mark}")
+    for role, headcount in _PROVINCE.items():
+        yield from [group(role, province.code)] * headcount
+    for suffix, role, *_ in PARTNERS:
+        yield group(role, f"{province.code}-{suffix}")

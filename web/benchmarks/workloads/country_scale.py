@@ -1,4 +1,4 @@
-"""How big the country of the measurements is."""
+"""The sizes of the country data set that the benchmarks generate."""
 
 from __future__ import annotations
 
@@ -6,27 +6,27 @@ from dataclasses import dataclass
 from typing import Final
 
 RUNS_OF_A_PLAN: Final = 10
-_OPEN_SHARE: Final = 5  # every fifth plan, the newest ones, is still at work
+_OPEN_SHARE: Final = 5  # the newest fifth of the plans are still in progress
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Scale:
-    """How much of everything."""
+    """The number of each kind of record to generate."""
 
     plans: int = 5_000
     open_tasks: int = 100_000
     done_tasks: int = 400_000
-    history: bool = True  # 40 lines a run
+    history: bool = True  # 40 audit entries per instance
     messages: int = 1_000_000
 
     @property
     def runs(self) -> int:
-        """How many runs: a plan's own, its consultations, its part of the national review and of the cycle."""
+        """The number of instances, including each plan's consultations, national review and cycle."""
         return self.plans * RUNS_OF_A_PLAN
 
     @property
     def open_plans(self) -> int:
-        """How many plans are still at work."""
+        """The number of plans that are still in progress."""
         return max(1, self.plans // _OPEN_SHARE)
 
 

@@ -1,4 +1,4 @@
-"""What bulk statements need of the two databases: numbers, dice, moments; indexes and checks set aside meanwhile."""
+"""SQL fragments and bulk-loading support that work on both SQLite and PostgreSQL."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from typing import Final
 from sqlalchemy import Connection
 from sqlalchemy.exc import ProgrammingError
 
-# Large primes, one a die: the same throw for the same number, and two dice that know nothing of each other.
+# One large prime for each pseudo-random stream. The streams are reproducible and independent of each other.
 _DICE: Final = (1_103_515_249, 1_220_703_133, 1_664_525_021, 1_597_334_677, 1_812_433_253, 1_566_083_941, 1_181_783_497)
 _FACES: Final = 2_147_483_647
 _ROOM_KB: Final = 400_000
 
 
 class Sql:
-    """One connection's way of saying it."""
+    """Builds and runs SQL in the dialect of one connection."""
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
@@ -24,45 +24,48 @@ class Sql:
 
     @staticmethod
     def numbers(count: int) -> str:
-        """Return a CTE `numbers(i)` of 0 up to a count."""
+        """Return a CTE `numbers(i)` with the integers from 0 to `count - 1`."""
         last = count - 1
         return f"WITH RECURSIVE numbers(i) AS (SELECT CAST(0 AS BIGINT) UNION ALL SELECT i + 1 FROM numbers WHERE i < {last})"  # noqa: E501, S608
 
     @staticmethod
-    def die(which: int, number: str, faces: str | int) -> str:
-        """Return the throw of a die with so many faces, 0 and up, for a number."""
-        return f"((({number}) + 1) * {_DICE[which]} % {_FACES} / 7 % ({faces}))"
+    def die(stream: int, number: str, limit: str | int) -> str:
+        """Return SQL for a pseudo-random integer from 0 to `limit - 1`, determined by `stream` and `number`."""
+        return f"((({number}) + 1) * {_DICE[stream]} % {_FACES} / 7 % ({limit}))"
 
     def moment(self, seconds: str) -> str:
-        """Return a moment of seconds since 1970."""
+        """Return SQL that converts seconds since 1970 to a timestamp."""
         if self.is_postgresql:
             return f"to_timestamp({seconds})"
         return f"strftime('%Y-%m-%d %H:%M:%S.000000', {seconds}, 'unixepoch')"
 
     def iso(self, column: str) -> str:
-        """Return a moment's column as ISO 8601 in UTC, for JSON."""
+        """Return SQL that formats a timestamp column as ISO 8601 in UTC, for JSON."""
         if self.is_postgresql:
             return f'to_char({column}, \'YYYY-MM-DD"T"HH24:MI:SS"+00:00"\')'
         return f"strftime('%Y-%m-%dT%H:%M:%S+00:00', {column})"
 
     @property
     def never(self) -> str:
-        """The moment that stands for none."""
+        """The far-future timestamp that represents a missing date."""
         return "timestamptz '9999-12-31 00:00:00+00'" if self.is_postgresql else "'9999-12-31 00:00:00.000000'"
 
     @property
     def no_hash(self) -> str:
-        """32 bytes that stand where a hash would."""
+        """A placeholder hash of 32 zero bytes."""
         return f"'\\x{'00' * 32}'::bytea" if self.is_postgresql else "zeroblob(32)"
 
     @property
     def no(self) -> str:
-        """The value false."""
+        """The SQL literal for false."""
         return "false" if self.is_postgresql else "0"
 
     @contextmanager
     def bulk(self) -> Iterator[None]:
-        """Set indexes and the checks of foreign keys aside, and make them anew at the end, with fresh statistics."""
+        """Drop the indexes during a bulk insert, and recreate them afterwards.
+
+        On PostgreSQL, this also suspends foreign key checks, and finally updates the sequences and statistics.
+        """
         if self.is_postgresql:
             indexes = self.run(
                 "SELECT i.indexname, i.indexdef FROM pg_indexes i LEFT JOIN pg_constraint c ON c.conname = i.indexname"
@@ -72,11 +75,11 @@ class Sql:
         else:
             self.run(f"PRAGMA cache_size = -{_ROOM_KB}")
             indexes = self.run("SELECT name, sql FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL")
-        for name, _made in indexes:
+        for name, _definition in indexes:
             self.run(f'DROP INDEX "{name}"')
         yield
-        for _name, made in indexes:
-            self.run(made)
+        for _name, definition in indexes:
+            self.run(definition)
         if self.is_postgresql:
             self._check(on=True)
             self._number_on()
@@ -85,7 +88,7 @@ class Sql:
             self.run("PRAGMA cache_size = -16384")
 
     def _check(self, *, on: bool) -> None:
-        """Let PostgreSQL check foreign keys or not; who may not say so waits a little longer."""
+        """Turn PostgreSQL's foreign key checks on or off. Without the privilege, they stay on and loading is slower."""
         try:
             with self._connection.begin_nested():
                 self.run(f"SET LOCAL session_replication_role = {'origin' if on else 'replica'}")
@@ -93,23 +96,23 @@ class Sql:
             return
 
     def _number_on(self) -> None:
-        """Let PostgreSQL count on after the ids that were given."""
-        owned = self.run(
+        """Advance PostgreSQL's sequences past the IDs that were inserted explicitly."""
+        serial_tables = self.run(
             "SELECT table_name FROM information_schema.columns WHERE table_schema = current_schema()"
             " AND column_name = 'id' AND column_default LIKE 'nextval%'"
         )
-        for (table,) in owned:
+        for (table,) in serial_tables:
             self.run(
                 f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), coalesce(max(id), 0) + 1, false) FROM {table}"  # noqa: S608
             )
 
     def learn(self, *tables: str) -> None:
-        """Let PostgreSQL look at tables that were just written; SQLite needs no figures for these statements."""
+        """Update PostgreSQL's statistics for new tables. SQLite needs none for the bulk statements."""
         if self.is_postgresql:
             for table in tables:
                 self.run(f"ANALYZE {table}")
 
     def run(self, statement: str) -> list[tuple[str, ...]]:
-        """Run a statement as it stands."""
-        found = self._connection.exec_driver_sql(statement, execution_options={"no_parameters": True})
-        return [tuple(row) for row in found] if found.returns_rows else []
+        """Run a statement without parameter substitution, and return its rows."""
+        result = self._connection.exec_driver_sql(statement, execution_options={"no_parameters": True})
+        return [tuple(row) for row in result] if result.returns_rows else []

@@ -1,4 +1,7 @@
-"""The bulk statements of the country: each writes one table from the helper tables, the same rows on both databases."""
+"""Builds the bulk SQL for the country data set.
+
+Each statement fills one table from the helper tables, with the same rows on both databases.
+"""
 
 from __future__ import annotations
 
@@ -10,11 +13,11 @@ if TYPE_CHECKING:
 
 _DAY: Final = 86_400
 _RUNS: Final = 10
-"""Runs of a plan: its own (0), consultations (1 to 7), its part of the national review (8) and of the cycle (9)."""
+"""The instances per plan: the plan itself (0), consultations (1 to 7), national review (8) and the cycle (9)."""
 
 
 def runs(sql: Sql, scale: Scale) -> str:
-    """Write the runs."""
+    """Return SQL that inserts the process instances."""
     kind = (
         "CASE i % 10 WHEN 0 THEN CASE p.level WHEN 'province' THEN 'provincial-plan' ELSE 'cluster-plan' END"
         " WHEN 8 THEN 'national-review' WHEN 9 THEN 'planning-cycle' ELSE 'consultation' END"
@@ -33,12 +36,12 @@ def runs(sql: Sql, scale: Scale) -> str:
 
 
 def runs_of_plans() -> str:
-    """Tie each plan to its own run."""
+    """Return SQL that links each plan to its own instance."""
     return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_RUNS} + 1"  # noqa: S608
 
 
 def draw_done(sql: Sql, scale: Scale, now: int) -> str:
-    """Draw the done tasks into a helper table: evenly over all runs, in the order of time."""
+    """Return SQL that generates completed tasks in a helper table, evenly over all instances, oldest first."""
     created = f"p.opened + {sql.die(0, 'i', 150)} * {_DAY} + {sql.die(1, 'i', 28_800)}"
     return f"""
         CREATE TEMPORARY TABLE bench_task AS
@@ -53,7 +56,10 @@ def draw_done(sql: Sql, scale: Scale, now: int) -> str:
 
 
 def draw_open(sql: Sql, scale: Scale, now: int) -> str:
-    """Draw the open tasks: round robin over the runs that are at work, a fifth late, a tenth without a date."""
+    """Return SQL that generates open tasks, round robin over the active instances.
+
+    A fifth of them are overdue, and a tenth have no due date.
+    """
     first = (scale.plans - scale.open_plans) * _RUNS
     due = (
         f"CASE WHEN {sql.die(2, 'id', 10)} = 0 THEN NULL"
@@ -72,7 +78,10 @@ def draw_open(sql: Sql, scale: Scale, now: int) -> str:
 
 
 def _positioned(sql: Sql, due: str) -> str:
-    """Give drawn tasks their step and position, and half of the open ones and all of the done ones a person."""
+    """Return SQL that gives each generated task a step and a position.
+
+    All completed tasks and half of the open ones also get an assignee.
+    """
     step = sql.die(4, "drawn.id", "k.steps")
     position = "replace(replace(replace(e.position, '{unit}', unit), '{home}', home), '{region}', region)"
     return f""", positioned AS (
@@ -87,7 +96,7 @@ def _positioned(sql: Sql, due: str) -> str:
 
 
 def tasks(sql: Sql) -> str:
-    """Write the tasks."""
+    """Return SQL that inserts the generated tasks."""
     return f"""
         INSERT INTO bpm_task (id, instance_id, definition_id, business_key, wait_id, part, element_id, name, state,
           assignee, candidate_groups, due_at, priority, created_at, claimed_at, ended_at, completed_by)
@@ -100,7 +109,7 @@ def tasks(sql: Sql) -> str:
 
 
 def candidates(sql: Sql) -> str:
-    """Write who may take the open tasks, as lists read them."""
+    """Return SQL that inserts the candidates of open tasks, which task lists query."""
     return f"""
         INSERT INTO bpm_task_candidate (candidate, assignee, due_at, task_id, definition_id, element_id, business_key)
         SELECT 'g:' || position, coalesce(person, ''), coalesce({sql.moment("due")}, {sql.never}), t.id,
@@ -109,7 +118,7 @@ def candidates(sql: Sql) -> str:
 
 
 def steps(sql: Sql) -> str:
-    """Write the path of each plan."""
+    """Return SQL that inserts a plan step for each task."""
     return f"""
         INSERT INTO plan_step (id, cycle_id, document_id, process_id, element_id, stage, task_id, name, groups,
           due_step, state, opened_at, original_due, due, done_at, actor, capacity, working_days_late)
@@ -121,7 +130,7 @@ def steps(sql: Sql) -> str:
 
 
 def clocks(sql: Sql) -> str:
-    """Write the record of each due date."""
+    """Return SQL that inserts a deadline for each task with a due date."""
     return f"""
         INSERT INTO clock_clock (id, task_id, instance_id, business_key, process_id, element_id, name, unit, groups,
           users, assignee, started_by, started_at, rule, basis, original_due, due, state, ended_at,
@@ -135,7 +144,7 @@ def clocks(sql: Sql) -> str:
 
 
 def history(sql: Sql) -> str:
-    """Write 40 lines for each run: its start, and for each step that it was entered, opened, taken and done."""
+    """Return SQL that inserts 40 audit entries per instance: its start, and then four for each step."""
     return f"""
         INSERT INTO bpm_history (instance_id, seq, at, actor, capacity, kind, element_id, details, hash)
         {sql.numbers(40)}
@@ -152,7 +161,7 @@ def history(sql: Sql) -> str:
 
 
 def messages(sql: Sql, scale: Scale, now: int) -> str:
-    """Write what everybody was told: as much to each, of which one in twenty is unread."""
+    """Return SQL that inserts the same number of notifications for everybody. One in twenty is unread."""
     person = "'p' || substr('000' || (i % 2109), -4)"
     if sql.is_postgresql:
         person = "'p' || lpad((i % 2109)::text, 4, '0')"

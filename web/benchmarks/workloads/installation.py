@@ -1,4 +1,4 @@
-"""The product as it is installed, on a database of the bench: the whole domain plugged in, one office a province."""
+"""Sets up the engine with the whole planning domain on a benchmark database, with staff in every province."""
 
 from __future__ import annotations
 
@@ -22,23 +22,23 @@ if TYPE_CHECKING:
 DIAGRAMS: Final = Path(__file__).parents[1] / "diagrams"
 FORM: Final = "bench-sign.form"
 SENT: Final = ("TaskCreated", "TaskCompleted", "InstanceEnded")
-"""The events that stand in the outbox too, as a receiver of web hooks asks for them."""
+"""The events that are also written to the outbox, as if a webhook had subscribed to them."""
 
 PLANNERS, GOVERNOR = "province_strategy", "governor"
 
 
 def planner(province: str) -> Actor:
-    """Return who prepares the plan of a province, in this capacity."""
+    """Return the actor who prepares a province's plan."""
     return _in_office(PLANNERS, province)
 
 
 def governor(province: str) -> Actor:
-    """Return who signs it."""
+    """Return the actor who signs a province's plan."""
     return _in_office(GOVERNOR, province)
 
 
 def offices(province: str) -> dict[str, object]:
-    """Return the variables that name the candidates in the diagrams of the bench."""
+    """Return the variables that name the candidate groups in the benchmark diagrams."""
     return {"planners": group(PLANNERS, province), "governor": group(GOVERNOR, province), "unit": province}
 
 
@@ -49,7 +49,7 @@ def province_codes() -> list[str]:
 
 @contextmanager
 def installed(url: str, *diagrams: str) -> Iterator[ProcessEngine]:
-    """Open the product on a database, with the people of every province and diagrams of the bench deployed."""
+    """Open the engine on a database, add the staff of every province and deploy the named diagrams."""
     engine = open_engine(url, outbox=SENT)
     try:
         _staff(engine)
@@ -61,23 +61,23 @@ def installed(url: str, *diagrams: str) -> Iterator[ProcessEngine]:
 
 
 def _staff(engine: ProcessEngine) -> None:
-    """Put somebody into both offices of every province, all at once: one by one takes longer than a quick measure."""
+    """Insert a planner and a governor for every province in bulk, because one by one would be too slow."""
     now = SystemClock().now()
     titles: Mapping[str, str] = {PLANNERS: "เจ้าหน้าที่วิเคราะห์", GOVERNOR: "ผู้ว่าราชการ"}
-    people, holdings = [], []
+    people, appointments = [], []
     for code, province in provinces().items():
         for role, title in titles.items():
             actor = _in_office(role, code)
             people.append({"id": actor.id, "name": f"{title}{province.name_th} (สมมติ)"})
-            holdings.append(
+            appointments.append(
                 {"person_id": actor.id, "position": actor.capacity, "valid_from": now - dt.timedelta(days=365)}
                 | {"recorded_at": now, "recorded_by": SYSTEM.id, "end_reason": ""}
             )
     with engine.unit_of_work() as uow:
         uow.session.execute(insert(Person), people)
-        uow.session.execute(insert(Holding), holdings)
+        uow.session.execute(insert(Holding), appointments)
 
 
 def _in_office(role: str, province: str) -> Actor:
-    office = group(role, province)
-    return Actor(f"bench-{role}-{province}", office, frozenset({office}))
+    position = group(role, province)
+    return Actor(f"bench-{role}-{province}", position, frozenset({position}))

@@ -1,4 +1,4 @@
-"""Rounds of a province, brought by the shipped diagrams to the step at which their opinions are answered."""
+"""Runs a province's consultation rounds through the shipped diagrams, up to the step that answers opinions."""
 
 from __future__ import annotations
 
@@ -37,7 +37,10 @@ _STATE: Final = text("SELECT sum(length(data)) FROM bpm_state_part WHERE instanc
 
 
 class Hearings:
-    """Plays everybody's part, on a clock that begins so early that the meetings are over by now."""
+    """Completes the tasks of every role in consultation rounds.
+
+    The simulated clock starts early enough for the meetings to be over by the present time.
+    """
 
     def __init__(self, url: str, now: dt.datetime, projects: int) -> None:
         self._projects = projects
@@ -48,11 +51,11 @@ class Hearings:
         self.drafter = self._holder(ROLES["planner"])
 
     def close(self) -> None:
-        """Give the database back."""
+        """Close the engine and its database connections."""
         self.engine.close()
 
     def hear(self, opinions: Sequence[NewOpinion]) -> str:
-        """Let a new plan be drafted and heard; returns its key."""
+        """Draft a new plan, record the opinions and hold the meeting. Return the plan's key."""
         key, day = self._drafted(), day_of(self._clock.now() + _NOTICE)
         invited = self.engine.task(self.task(key, "plan_meeting").id).variables["suggested"]
         self.do(key, "plan_meeting", meeting_date=day, place="หอประชุม", channel="onsite", invitations=invited)
@@ -66,19 +69,19 @@ class Hearings:
 
     @contextmanager
     def at_work(self, key: str) -> Iterator[tuple[UnitOfWork, Round]]:
-        """Open a transaction of the drafter."""
+        """Open a transaction as the planner, and yield it with the plan's consultation round."""
         with self.engine.unit_of_work(self.drafter) as uow:
             yield uow, get_round(uow.session, key)
 
     def answer_rest(self, key: str) -> None:
-        """Give one answer to all that have none."""
+        """Give the same answer to every unanswered opinion."""
         with self.at_work(key) as (uow, round_):
             group = groups.make_group(uow, round_, "เรื่องอื่น").id
             groups.sort_into(uow, round_, group, Opinion.disposition.is_(None))
             groups.answer(uow, round_, group, NO)
 
     def state_size(self, key: str) -> int:
-        """Return the bytes that the run of a round keeps as its state."""
+        """Return the size in bytes of the stored state of a round's instance."""
         with self.at_work(key) as (uow, round_):
             return int(uow.session.scalars(_STATE, {"run": round_.consultation.process_instance_id}).one())
 
@@ -86,10 +89,12 @@ class Hearings:
         """Return an open task of a plan or cycle."""
         return self.engine.tasks(business_key=key, element_id=element)[0]
 
-    def do(self, key: str, element: str, outcome: str | None = None, **said: object) -> None:
-        """Complete it, as whoever holds its office."""
-        task, chosen = self.task(key, element), {"outcome": outcome} if outcome else {}
-        self.engine.complete(task.id, {**said, **chosen}, self._holder(task.candidate_groups[0]), outcome=outcome)
+    def do(self, key: str, element: str, outcome: str | None = None, **answers: object) -> None:
+        """Complete an open task as a holder of its candidate position."""
+        task, outcome_variables = self.task(key, element), {"outcome": outcome} if outcome else {}
+        self.engine.complete(
+            task.id, {**answers, **outcome_variables}, self._holder(task.candidate_groups[0]), outcome=outcome
+        )
 
     def _holder(self, position: str) -> Actor:
         return Actor(self._people[position][0], groups=frozenset({position}), capacity=position)
@@ -97,8 +102,8 @@ class Hearings:
     def _drafted(self) -> str:
         with self.engine.unit_of_work(self._holder(ROLES["ministry"])) as uow:
             units, today, year = units_for_cycle(uow.session, [plans.UNIT], uow.now), day_of(uow.now), next(self._years)
-            new = NewCycle(fiscal_year=year, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
-            cycle = open_cycle(uow, new)
+            new_cycle = NewCycle(fiscal_year=year, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
+            cycle = open_cycle(uow, new_cycle)
         self.do(cycle, "draft_criteria", basis="มติ ก.น.บ.", calendar=usual_calendar(today))
         for step in ("criteria_resolution", "cabinet_criteria"):
             self.do(cycle, step, "approve", meeting_no="1/2569", meeting_date=today)
@@ -107,8 +112,8 @@ class Hearings:
         self.do(key, "close_collection", comment="ปิดรับตามกำหนด")
         self.do(key, "analysis", summary="วิเคราะห์")
         self.do(key, "survey", respondents=10, summary="สำรวจ")
-        with self.engine.unit_of_work(self.drafter) as uow, writing(uow, key) as copy:
-            for item in plans.objects(self._projects, 1):
-                copy.add(item)
+        with self.engine.unit_of_work(self.drafter) as uow, writing(uow, key) as working_copy:
+            for content_object in plans.objects(self._projects, 1):
+                working_copy.add(content_object)
         self.do(key, "draft", edition=1)
         return key

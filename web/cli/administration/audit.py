@@ -1,4 +1,4 @@
-"""`saanphaen audit`: prove the history unaltered, anchor it, and hand the anchors out."""
+"""`saanphaen audit`: verify the audit log, sign anchors and export them."""
 
 from __future__ import annotations
 
@@ -56,8 +56,8 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path,
         series.add(engine.anchors() if anchors is None else read_anchors(anchors))
         if anchors is not None:
             series.compare(engine.anchors())
-        with progress("Verifying") as tell:
-            report = engine.verify_audit(tell, anchors=series)
+        with progress("Verifying") as report_progress:
+            report = engine.verify_audit(report_progress, anchors=series)
     if as_json:
         say_json(_as_json(report))
     else:
@@ -104,11 +104,13 @@ def anchor() -> None:
         raise click.ClickException("Expected SAANPHAEN_AUDIT_KEY: `saanphaen audit keygen FILE` makes a key.")
     key = SigningKey.read(path)
     with opened() as engine:
-        taken = engine.take_anchors(key)
-    for signed in taken:
-        found = signed.anchor
-        say(f"anchor {found.sequence}: {len(found.chains)} chains, sha256 {signed.hash}, key {found.key}")
-    if not taken:
+        new_anchors = engine.take_anchors(key)
+    for signed in new_anchors:
+        new_anchor = signed.anchor
+        say(
+            f"anchor {new_anchor.sequence}: {len(new_anchor.chains)} chains, sha256 {signed.hash}, key {new_anchor.key}"
+        )
+    if not new_anchors:
         say("Nothing to do: no chain has changed since the last anchor.")
 
 
@@ -133,9 +135,9 @@ def export(*, folder: Path, history: bool) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         write_guide(folder, _own_key(settings))
         if history:
-            with progress("Writing the history") as tell:
-                lines = write_history(engine, folder / "history.txt", tell)
-            say(f"{folder / 'history.txt'}: {lines} lines.")
+            with progress("Writing the history") as report_progress:
+                entry_count = write_history(engine, folder / "history.txt", report_progress)
+            say(f"{folder / 'history.txt'}: {entry_count} lines.")
     say(f"{folder}: {count} anchors.")
 
 
@@ -153,8 +155,13 @@ def _as_json(report: AuditReport) -> dict[str, object]:
         "heads": report.heads,
         "anchors": report.anchors,
         "verified": report.verified,
-        "findings": [{"instance": f.instance_id, "line": f.seq, "reason": f.reason} for f in report.findings],
-        "anchor_findings": [{"anchor": f.sequence, "reason": f.reason} for f in report.anchor_findings],
+        "findings": [
+            {"instance": finding.instance_id, "line": finding.seq, "reason": finding.reason}
+            for finding in report.findings
+        ],
+        "anchor_findings": [
+            {"anchor": finding.sequence, "reason": finding.reason} for finding in report.anchor_findings
+        ],
     }
 
 
@@ -166,8 +173,8 @@ def _tell(report: AuditReport, *, signed: bool) -> None:
     if report.erased:
         say(f"{report.erased} lines from which something was taken, as later lines of their chains say.")
     if report.anchors:
-        known = "" if signed else "; their signatures were not checked, since no key was given"
-        said = f"{len(report.anchor_findings)} things are wrong" if report.anchor_findings else "every anchor holds"
-        say(f"{report.anchors} anchors: {said}{known}.")
-    said = "every chain holds" if not report.findings else f"{len(report.findings)} chains do not hold"
-    say(f"{report.entries} lines in {report.instances} chains: {said}.")
+        signature_note = "" if signed else "; their signatures were not checked, since no key was given"
+        verdict = f"{len(report.anchor_findings)} things are wrong" if report.anchor_findings else "every anchor holds"
+        say(f"{report.anchors} anchors: {verdict}{signature_note}.")
+    verdict = "every chain holds" if not report.findings else f"{len(report.findings)} chains do not hold"
+    say(f"{report.entries} lines in {report.instances} chains: {verdict}.")

@@ -1,4 +1,4 @@
-"""`saanphaen backup`: everything in one file, while people go on working."""
+"""`saanphaen backup`: back up the database and uploads to one file while the services keep running."""
 
 from __future__ import annotations
 
@@ -40,29 +40,31 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
         become_service(settings)
         file = new_place(folder, SystemClock().now())
     url = past_the_pool(settings.database_url, settings.database_server)
-    with stages() as tell:
-        made = make_backup(file.absolute(), database_url=url, data_dir=settings.data_dir, tell=tell)
+    with stages() as report_progress:
+        backup = make_backup(file.absolute(), database_url=url, data_dir=settings.data_dir, tell=report_progress)
     tell_database(url)
     if as_json:
-        say_json(asdict(made.manifest))
+        say_json(asdict(backup.manifest))
     else:
-        audit = made.manifest.audit
-        files = sum(member.name.startswith("files/") for member in made.manifest.members)
-        rows = sum(made.manifest.counts.values())
-        say(f"{file}: {made.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {made.manifest.revision}.")
+        audit = backup.manifest.audit
+        files = sum(member.name.startswith("files/") for member in backup.manifest.members)
+        rows = sum(backup.manifest.counts.values())
+        say(
+            f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {backup.manifest.revision}."
+        )
         say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
-    for finding in made.findings:
+    for finding in backup.findings:
         _say_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
-    for name in made.manifest.missing:
+    for name in backup.manifest.missing:
         _say_problem(f"uploaded file {name}: the database names it, but it is not in the data folder.")
-    for name in made.manifest.altered:
+    for name in backup.manifest.altered:
         _say_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
-    if folder is not None and made.manifest.is_sound:
+    if folder is not None and backup.manifest.is_sound:
         for path in drop_old(folder, keep=settings.backups_kept):
             click.echo(f"Removed, since {settings.backups_kept} later ones are good: {path}", err=True)
-    ctx.exit(0 if made.manifest.is_sound else 1)
+    ctx.exit(0 if backup.manifest.is_sound else 1)
 
 
-def _say_problem(words: str) -> None:
-    """Write what is wrong, to standard error."""
-    click.echo(words, err=True)
+def _say_problem(message: str) -> None:
+    """Print a problem to standard error."""
+    click.echo(message, err=True)

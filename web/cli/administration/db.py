@@ -1,4 +1,4 @@
-"""`saanphaen db`: the database's revision, up and down."""
+"""`saanphaen db`: show, upgrade or downgrade the schema revision."""
 
 from __future__ import annotations
 
@@ -76,10 +76,10 @@ def current(ctx: click.Context) -> None:
     from engine import head_revision
     from web.core.config.databases import revision_at
 
-    found, newest = revision_at(_url()), head_revision()
-    say(f"database {found or 'empty'}")
-    say(f"product  {newest}")
-    ctx.exit(0 if found == newest else 1)
+    installed, required = revision_at(_url()), head_revision()
+    say(f"database {installed or 'empty'}")
+    say(f"product  {required}")
+    ctx.exit(0 if installed == required else 1)
 
 
 def _url() -> str:

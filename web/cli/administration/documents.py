@@ -56,14 +56,14 @@ def _report(document: SealedDocument | None, refusal: SealRefused | None, now: d
     statement = document.statement if document else None
     signed = statement if statement and statement.is_signed else None
     issued = None if signed else statement
-    stated = ("capacity", "unit", "title", "edition", "edition_hash")
+    statement_fields = ("capacity", "unit", "title", "edition", "edition_hash")
     return {
         "valid": refusal is None,
         "code": refusal.code if refusal else None,
         "message": refusal.message if refusal else None,
         "signer": signed.signer if signed else None,
         "issuer": issued.signer if issued else None,
-        **{name: getattr(statement, name, None) for name in stated},
+        **{name: getattr(statement, name, None) for name in statement_fields},
         "signed_at": signed.signed_at.isoformat() if signed else None,
         "issued_at": issued.signed_at.isoformat() if issued else None,
         "sealed_at": document.sealed_at.isoformat() if document else None,

@@ -90,7 +90,7 @@ def withdraw(*, fingerprint: str, yes: bool) -> None:
 
 
 def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[str, object]:
-    """Return a certificate for JSON output. Our own has no unit."""
+    """Return a certificate for JSON output. This installation's own certificate has no unit."""
     names = ("valid_from", "valid_until", "replaced_at", "withdrawn_at")
     dates = {name: getattr(certificate, name) for name in names}
     return {
@@ -104,6 +104,7 @@ def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[st
 
 @contextmanager
 def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
+    """Yield the office seal as the service account. Fail if a key exists and `replace` is not set."""
     from web.cli.context import become_service, opened, read_settings
     from web.plans.seals.office_seal import office_seal
 

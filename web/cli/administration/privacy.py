@@ -1,4 +1,4 @@
-"""`saanphaen privacy`: what is kept of one person, taking a person out, and what is over its time."""
+"""`saanphaen privacy`: export or anonymise one person's data, and purge expired data."""
 
 from __future__ import annotations
 
@@ -51,17 +51,19 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
     from web.cli.context import opened
 
     find = _finder(person, also, named=named)
-    with opened() as engine, progress("Exporting") as tell:
+    with opened() as engine, progress("Exporting") as report_progress:
         with engine.unit_of_work() as uow:
             subject = find(uow.session)
-            found = counts(uow.session, subject)
-            record_act(uow, "export", subject, reason=reason, counts=found)
+            row_counts = counts(uow.session, subject)
+            record_act(uow, "export", subject, reason=reason, counts=row_counts)
         with engine.reading() as read:
-            opening = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-            with os.fdopen(opening, "w", encoding="utf-8") as file:
-                for piece in pieces_of(read.session, subject, read.now, texts=True, progress=tell):
-                    file.write(piece)
-    say(f"{out}: {sum(found.values())} rows of the person in {len(found)} tables, and the texts that name them.")
+            descriptor = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+            with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+                for chunk in pieces_of(read.session, subject, read.now, texts=True, progress=report_progress):
+                    file.write(chunk)
+    say(
+        f"{out}: {sum(row_counts.values())} rows of the person in {len(row_counts)} tables, and the texts that name them."
+    )
 
 
 @command.command()
@@ -87,13 +89,13 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     find = _finder(person, also, named=named)
     with opened() as engine:
         with engine.reading() as read:
-            found = preview(read, find(read.session))
-        _show(found)
+            impact = preview(read, find(read.session))
+        _show(impact)
         if not yes:
             click.confirm("Take the person out? This cannot be undone", abort=True)
-        with progress("Taking out") as tell, engine.unit_of_work() as uow:
-            done = take_out(uow, find(uow.session), reason=reason, progress=tell)
-    say(f"Done: the name gave way to {done.reference} in {sum(done.counts.values())} rows.")
+        with progress("Taking out") as report_progress, engine.unit_of_work() as uow:
+            result = take_out(uow, find(uow.session), reason=reason, progress=report_progress)
+    say(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
 
 
 @command.command()
@@ -109,19 +111,19 @@ def sweep(*, apply: bool) -> None:
 
     settings = read_settings()
     store = file_store(settings)
-    with opened() as engine, progress("Sweeping") as tell:
-        swept = (
-            retention.sweep(engine, settings, store, progress=tell)
+    with opened() as engine, progress("Sweeping") as report_progress:
+        expired = (
+            retention.sweep(engine, settings, store, progress=report_progress)
             if apply
             else retention.look(engine, settings, store)
         )
     table(
         "",
         ("what", "removed" if apply else "over its time"),
-        [(each.kind, each.count) for each in swept],
+        [(category.kind, category.count) for category in expired],
         right=("removed", "over its time"),
     )
-    if not apply and any(each.count for each in swept):
+    if not apply and any(category.count for category in expired):
         say("Nothing was removed: saanphaen privacy sweep --apply does it; the worker does it once a day.")
 
 
@@ -137,6 +139,7 @@ def inventory() -> None:
 
 
 def _finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Session], Subject]:
+    """Return a function that finds the data subject, by name if `named` is set and otherwise by ID."""
     from web.administration.privacy.person import find_subject, named_subject
 
     if named:
@@ -144,8 +147,10 @@ def _finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Ses
     return lambda session: find_subject(session, person, also=also)
 
 
-def _show(found: Any) -> None:
-    rows = [(share.table, share.rows, "stays by law" if share in found.stays else share.way) for share in found.shares]
+def _show(impact: Any) -> None:
+    rows = [
+        (share.table, share.rows, "stays by law" if share in impact.stays else share.way) for share in impact.shares
+    ]
     table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
-    if found.subject.names:
-        say(f"Names looked for: {'; '.join(found.subject.names)}")
+    if impact.subject.names:
+        say(f"Names looked for: {'; '.join(impact.subject.names)}")

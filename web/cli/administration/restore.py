@@ -1,4 +1,4 @@
-"""`saanphaen restore`: a backup comes back."""
+"""`saanphaen restore`: restore the database and uploads from a backup."""
 
 from __future__ import annotations
 
@@ -31,20 +31,20 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
     from web.core.config.settings_file import MACHINE
 
     settings = read_settings()
-    file_of_old = sqlite_file(settings.database_url)
-    is_named = settings_file() is not None or any(map(os.environ.get, ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")))
-    if not is_named and file_of_old is not None and not file_of_old.exists():
+    database_file = sqlite_file(settings.database_url)
+    is_configured = settings_file() is not None or any(map(os.environ.get, ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")))
+    if not is_configured and database_file is not None and not database_file.exists():
         raise click.ClickException(
             f"Expected an installation to restore into, but there is no settings file {MACHINE}: copy the one of the"
             " lost machine there, with anchors.pem, or begin anew by `saanphaen init` and restore with --force."
         )
     url = past_the_pool(settings.database_url, settings.database_server)
-    with stages() as tell:
+    with stages() as report_progress:
         restored = restore_backup(
             file.absolute(),
             database_url=url,
             data_dir=settings.data_dir,
-            tell=tell,
+            tell=report_progress,
             force=force,
             despite_audit=despite_audit,
         )

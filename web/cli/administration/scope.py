@@ -1,4 +1,4 @@
-"""`saanphaen scope`: show or change whom the installation serves."""
+"""`saanphaen scope`: show or change the area that the installation serves."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ def command(*, serves: str | None, as_json: bool, language: str | None) -> None:
 
     with speaking(language):
         try:
-            wanted = None if serves is None else read_scope(serves)
+            new_scope = None if serves is None else read_scope(serves)
         except ValueError as error:
             raise click.BadParameter(str(error), param_hint="--serves") from error
         with opened() as engine:
-            unit = apply_scope(engine, wanted)
+            unit = apply_scope(engine, new_scope)
         if as_json:
             say_json({"serves": unit})
         else:
@@ -55,7 +55,7 @@ def read_scope(text: str) -> str:
 
 
 def apply_scope(engine: ProcessEngine, unit: str | None) -> str:
-    """Change the scope as the operator if a unit is given, and return whom the installation now serves."""
+    """Change the scope as the operator if a unit is given, and return the unit that is now served."""
     from engine import SYSTEM, Actor
     from web.organization.accounts.account_log import operator_name
     from workflows.organization.structure.installation_scope import serve, served
@@ -67,7 +67,7 @@ def apply_scope(engine: ProcessEngine, unit: str | None) -> str:
 
 
 def describe_scope(unit: str) -> str:
-    """Return the line that says whom the installation serves."""
+    """Return a line of text that names the unit that the installation serves."""
     from flask_babel import gettext as _
 
     from web.core.text.areas import area_name

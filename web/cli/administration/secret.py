@@ -1,4 +1,4 @@
-"""`saanphaen secret`: a new key for SAANPHAEN_SECRET_KEY."""
+"""`saanphaen secret`: generate a key for SAANPHAEN_SECRET_KEY."""
 
 from __future__ import annotations
 

@@ -46,21 +46,23 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
     from workflows.organization.geography import NATION
 
     with opened() as engine, engine.unit_of_work() as uow:
-        wanted = AddServiceAccount(
+        new_account = AddServiceAccount(
             name=name.strip(),
             unit=unit.strip(),
             responsible=responsible.strip() or operator_name(),
             last_day=day_of(uow.now) + dt.timedelta(days=days),
-            **{field: split_names(typed) for field, typed in lists.items()},
+            **{field: split_names(names) for field, names in lists.items()},
         )
-        account, token = add_as_operator(uow, wanted, operator=operator_name())
-        described = _described(account, uow.now)
+        account, token = add_as_operator(uow, new_account, operator=operator_name())
+        description = _described(account, uow.now)
     if as_json:
-        say_json({"token": token, **described})
+        say_json({"token": token, **description})
     else:
-        say(f"Created {wanted.name}, valid through {wanted.last_day}. Store its token now; it is not shown again.")
+        say(
+            f"Created {new_account.name}, valid through {new_account.last_day}. Store its token now; it is not shown again."
+        )
         say(token)
-    if "deploy" in wanted.scopes and wanted.unit != NATION:
+    if "deploy" in new_account.scopes and new_account.unit != NATION:
         click.echo("This account cannot deploy: all units share the processes, so that needs --unit TH.", err=True)
     if not ((settings := read_settings()).api or settings.demo):
         click.echo("The server answers API requests only if it runs with SAANPHAEN_API=1.", err=True)
@@ -73,14 +75,14 @@ def list_all(*, as_json: bool) -> None:
     from web.cli.context import opened
     from workflows.administration.service_accounts.queries import list_accounts
 
-    found: list[dict[str, Any]] = []
+    accounts: list[dict[str, Any]] = []
     with opened() as engine, engine.reading() as read:
-        while page := list_accounts(read.session, limit=500, before=found[-1]["id"] if found else None):
-            found += (_described(account, read.now) for account in page)
+        while page := list_accounts(read.session, limit=500, before=accounts[-1]["id"] if accounts else None):
+            accounts += (_described(account, read.now) for account in page)
     if as_json:
-        say_json(found)
+        say_json(accounts)
     else:
-        rows = [(one["name"], one["unit"], ", ".join(one["scopes"]), one["last_day"], one["state"]) for one in found]
+        rows = [(row["name"], row["unit"], ", ".join(row["scopes"]), row["last_day"], row["state"]) for row in accounts]
         table("", ("name", "unit", "scopes", "last day", "state"), rows)
 
 
@@ -98,9 +100,9 @@ def revoke(*, name: str, as_json: bool) -> None:
         if account is None:
             raise click.ClickException(f"No active account is named {name!r}. See `saanphaen service-accounts list`.")
         commands.revoke(uow, account.id, operator=operator_name())
-        described = _described(account, uow.now)
+        description = _described(account, uow.now)
     if as_json:
-        say_json(described)
+        say_json(description)
     else:
         say(f"Revoked {name}. Its token no longer works.")
 

@@ -1,4 +1,4 @@
-"""`saanphaen users`: accounts of people: who may sign in, and by which password."""
+"""`saanphaen users`: manage user accounts, passwords and sessions."""
 
 from __future__ import annotations
 
@@ -59,7 +59,9 @@ def list_accounts(after: str) -> None:
                 account.login,
                 account.person_id,
                 names.get(account.person_id, "?"),
-                "; ".join(held.title for held in people.capacities_of(read.session, account.person_id, read.now)),
+                "; ".join(
+                    capacity.title for capacity in people.capacities_of(read.session, account.person_id, read.now)
+                ),
                 _state(account, read.now),
             )
             for account in accounts
@@ -91,15 +93,20 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
                 raise click.ClickException(f"Expected a person of the organisation, but {person_id!r} is none.")
             if not is_active(read.session, person_id, read.now):
                 raise click.ClickException(f"Expected somebody who is in office, but {person_id!r} has left.")
-            taken = service.any_account(read.session, login=login, person_id=person_id)
-            if taken is not None:
+            existing = service.any_account(read.session, login=login, person_id=person_id)
+            if existing is not None:
                 raise click.ClickException(
-                    f"Expected a new account, but {taken.login!r} of person {taken.person_id!r} is there already."
+                    f"Expected a new account, but {existing.login!r} of person {existing.person_id!r} is there already."
                 )
-        hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
+        password_hash = _checked(hash_password, _ask(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
             account = service.create_account(
-                uow.session, person_id=person_id, login=login, password_hash=hashed, must_choose=True, now=uow.now
+                uow.session,
+                person_id=person_id,
+                login=login,
+                password_hash=password_hash,
+                must_choose=True,
+                now=uow.now,
             )
             keep_acts(uow, [person_id], Deed.MADE, by=uow.actor.id)
             name = account.login
@@ -125,11 +132,11 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
     with opened() as engine:
         with engine.reading() as read:
             _find(read.session, login)
-        hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
+        password_hash = _checked(hash_password, _ask(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
             account = _find(uow.session, login)
             note_act(uow, account, WayIn.PASSWORD, by=uow.actor.id, reason=reason)
-            service.change_password(uow.session, account, hashed, must_choose=True, now=uow.now)
+            service.change_password(uow.session, account, password_hash, must_choose=True, now=uow.now)
     say(f"{login} has a new password; open sessions have ended.")
     say("The next sign-in asks for another password.")
 
@@ -189,9 +196,9 @@ def make_administrator(login: str, reason: str) -> None:
             appoint(uow.session, account.person_id, ADMIN, start=start, actor=uow.actor, now=uow.now)
             keep_acts(uow, [account.person_id], Deed.ADMINISTRATOR, by=uow.actor.id, reason=reason)
         set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
-        begun = account.has_begun
+        can_sign_in = account.has_begun
     say(f"{login} is an administrator.")
-    if not begun:
+    if not can_sign_in:
         say(f"There is no password yet: saanphaen users set-password {login}")
 
 
@@ -205,8 +212,8 @@ def list_sessions(login: str) -> None:
     settings = read_settings()
     with opened() as engine, engine.reading() as read:
         account = _find(read.session, login)
-        going_on = sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
-        over = sessions.ended_sessions_of(
+        active_sessions = sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
+        ended_sessions = sessions.ended_sessions_of(
             read.session, account.id, now=read.now, settings=settings, limit=_LONGEST_HISTORY
         )
         rows = [
@@ -218,7 +225,7 @@ def list_sessions(login: str) -> None:
                 row.browser or "?",
                 sessions.reason_of(row, read.now, settings) or "open",
             )
-            for row in (*going_on, *over)
+            for row in (*active_sessions, *ended_sessions)
         ]
     table("", ("session", "since", "last used", "address", "browser", "state"), rows)
 
@@ -322,8 +329,8 @@ def _state(account: Account, now: dt.datetime) -> str:
 def _ask(*, from_stdin: bool) -> str:
     if from_stdin:
         return sys.stdin.readline().rstrip("\r\n")
-    asked: str = click.prompt("Password", hide_input=True, confirmation_prompt=True)
-    return asked
+    password: str = click.prompt("Password", hide_input=True, confirmation_prompt=True)
+    return password
 
 
 def _checked(make_hash: Callable[[str], str], password: str) -> str:

@@ -1,4 +1,4 @@
-"""`saanphaen users invite` and `send-link`: links by which people set their password, by mail or to hand over."""
+"""`saanphaen users invite` and `send-link`: email or print the links with which people set a password."""
 
 from __future__ import annotations
 
@@ -59,15 +59,19 @@ def invite(
         _ensure_way(settings, form)
     with opened() as engine:
         with engine.reading() as read:
-            found = _find(read, people, area, again=again)
-        reached = [each for each in found if form is not None or each.gets_letter(shared=shared)]
-        admitted = [] if dry_run else _invite(engine, reached, settings, by_mail=form is None)
+            invitees = _find(read, people, area, again=again)
+        reachable = [invitee for invitee in invitees if form is not None or invitee.gets_letter(shared=shared)]
+        admitted = [] if dry_run else _invite(engine, reachable, settings, by_mail=form is None)
         _write(engine, admitted, settings, form)
-    left_out = [each for each in found if each not in reached]
-    counted = f"{len(reached)} of {len(found)} people"
-    click.echo(f"{counted} {'would be' if dry_run else 'are'} invited.", err=form is not None)
-    if left_out:
-        table("Left out:", ("person", "name", "reason"), [(one.person_id, one.name, _reason(one)) for one in left_out])
+    skipped = [invitee for invitee in invitees if invitee not in reachable]
+    summary = f"{len(reachable)} of {len(invitees)} people"
+    click.echo(f"{summary} {'would be' if dry_run else 'are'} invited.", err=form is not None)
+    if skipped:
+        table(
+            "Left out:",
+            ("person", "name", "reason"),
+            [(invitee.person_id, invitee.name, _reason(invitee)) for invitee in skipped],
+        )
         raise click.exceptions.Exit(1)
 
 
@@ -109,7 +113,8 @@ def send_link(*, login: str, form: str | None) -> None:
         say(f"A letter leaves to {admitted.email}.")
 
 
-def _ensure_way(settings: Settings, form: str | None) -> None:
+def _ensure_way(settings: Settings, link_format: str | None) -> None:
+    """Check that links have a site URL, and that email is configured unless they are printed."""
     from web.core.outbound.host_resolution import opens_here_only
     from web.organization.accounts.invites.link_emails import has_mail
 
@@ -119,17 +124,17 @@ def _ensure_way(settings: Settings, form: str | None) -> None:
         click.echo(
             f"Nobody else can open {settings.site_url}, where these links lead: set SAANPHAEN_SITE_URL.", err=True
         )
-    if form is None and not has_mail(settings):
+    if link_format is None and not has_mail(settings):
         raise click.ClickException(
             "Expected SAANPHAEN_SMTP_URL, by which letters leave, but it is not set. --links writes the links."
         )
 
 
 def _find(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: bool) -> Sequence[Invitee]:
-    """Return who is meant and can be invited.
+    """Return the people who can be invited, either in an area or from the given names.
 
     Raises:
-        ClickException: Somebody who is named may sign in already.
+        ClickException: One of the named people can already sign in.
     """
     from web.organization.accounts.invites.invitees import find_invitees
     from workflows.organization.units import get_unit
@@ -137,65 +142,67 @@ def _find(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: b
     if area is not None:
         get_unit(read.session, area)
         return find_invitees(read.session, now=read.now, area=area, invited=again, limit=sys.maxsize)
-    persons = {_person(read.session, each): each for each in people}
-    found = [
-        each
+    persons = {_person(read.session, identifier): identifier for identifier in people}
+    invitees = [
+        invitee
         for invited in (False, True)
-        for each in find_invitees(read.session, now=read.now, persons=persons, invited=invited)
+        for invitee in find_invitees(read.session, now=read.now, persons=persons, invited=invited)
     ]
-    if ready := persons.keys() - {each.person_id for each in found}:
-        named = ", ".join(persons[person] for person in sorted(ready))
-        raise click.ClickException(f"Expected people who cannot sign in yet, but {named} can: see users send-link.")
-    return found
+    if already_active := persons.keys() - {invitee.person_id for invitee in invitees}:
+        names = ", ".join(persons[person] for person in sorted(already_active))
+        raise click.ClickException(f"Expected people who cannot sign in yet, but {names} can: see users send-link.")
+    return invitees
 
 
-def _person(session: Session, named: str) -> str:
-    """Return the id of a person of the register."""
+def _person(session: Session, identifier: str) -> str:
+    """Return the ID of the only person with this ID, email address or name."""
     from sqlalchemy import or_, select
 
     from workflows.organization.models import Person
 
-    meant = or_(Person.id == named, Person.email == named.strip().lower(), Person.name == named.strip())
-    found = session.scalars(select(Person.id).where(meant).limit(2)).all()
-    if len(found) != 1:
-        told = "several are" if found else "none is"
-        raise click.ClickException(f"Expected one person of the register, but {told} {named!r}.")
-    return found[0]
+    condition = or_(
+        Person.id == identifier, Person.email == identifier.strip().lower(), Person.name == identifier.strip()
+    )
+    person_ids = session.scalars(select(Person.id).where(condition).limit(2)).all()
+    if len(person_ids) != 1:
+        problem = "several are" if person_ids else "none is"
+        raise click.ClickException(f"Expected one person of the register, but {problem} {identifier!r}.")
+    return person_ids[0]
 
 
 def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[Admission]:
-    """Invite people, some in a transaction: what was stopped goes on by the same command."""
+    """Invite people in batches of one transaction each, so that an interrupted command can be run again."""
     from web.organization.accounts.account_log import Deed, keep_acts
     from web.organization.accounts.credentials.one_time_links import Purpose
     from web.organization.accounts.invites.invitations import invite as admit_all
     from web.organization.accounts.invites.link_emails import post
 
     admitted: list[Admission] = []
-    with progress("Inviting") as tell:
+    with progress("Inviting") as report_progress:
         for start in range(0, len(people), _AT_ONCE):
             with engine.unit_of_work() as uow:
-                some = admit_all(uow.session, people[start : start + _AT_ONCE], now=uow.now, settings=settings)
-                way = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
-                keep_acts(uow, [one.person_id for one in some], way, by=uow.actor.id)
+                batch = admit_all(uow.session, people[start : start + _AT_ONCE], now=uow.now, settings=settings)
+                action = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
+                keep_acts(uow, [admission.person_id for admission in batch], action, by=uow.actor.id)
                 if by_mail:
-                    post(uow.session, some, Purpose.INVITATION, now=uow.now, settings=settings)
-            admitted += some
-            tell(len(admitted), len(people))
+                    post(uow.session, batch, Purpose.INVITATION, now=uow.now, settings=settings)
+            admitted += batch
+            report_progress(len(admitted), len(people))
     return admitted
 
 
 def _write(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings, form: str | None) -> None:
-    """Write what people need for beginning; the links stand nowhere else."""
+    """Print each person's link and account name. The links cannot be retrieved later."""
     if form is None or not admitted:
         return
-    lines = list(_lines(engine, admitted, settings))
+    rows = list(_lines(engine, admitted, settings))
     if form == "csv":
         from workflows.core.spreadsheets import csv_lines
 
-        sys.stdout.writelines(csv_lines([_HEADS, *lines]))
+        sys.stdout.writelines(csv_lines([_HEADS, *rows]))
         return
-    for name, position, account, address, until in lines:
-        say(f"{name}\n  {position}\n  {address}\n  signs in as {account}; once, until {until}\n")
+    for name, position, account, url, until in rows:
+        say(f"{name}\n  {position}\n  {url}\n  signs in as {account}; once, until {until}\n")
 
 
 def _lines(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings) -> Iterable[tuple[str, ...]]:
@@ -205,12 +212,14 @@ def _lines(engine: ProcessEngine, admitted: Sequence[Admission], settings: Setti
     from workflows.organization.positions.titles import position_titles
 
     with engine.reading() as read:
-        held = positions_of(read.session, [each.person_id for each in admitted], read.now)
-        titles = position_titles(read.session, {position for positions in held.values() for position in positions})
-    for each in admitted:
-        position = ", ".join(titles[one] for one in held.get(each.person_id, ()))
-        until = day_of(each.ends_at).isoformat()
-        yield each.name, position, each.lasting_login, address_of(each.token, settings.site_url), until
+        positions_by_person = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
+        titles = position_titles(
+            read.session, {position for positions in positions_by_person.values() for position in positions}
+        )
+    for admission in admitted:
+        position = ", ".join(titles[code] for code in positions_by_person.get(admission.person_id, ()))
+        until = day_of(admission.ends_at).isoformat()
+        yield admission.name, position, admission.lasting_login, address_of(admission.token, settings.site_url), until
 
 
 def _reason(invitee: Invitee) -> str:
