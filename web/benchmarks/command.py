@@ -159,7 +159,8 @@ def _write(rows: Sequence[Row], bench: Bench, *, quick: bool) -> None:
         say(f"note: {note}")
     if quick:
         say("QUICK: small sizes; figures of a quick run tell that it works, not how fast it is.")
-    cores, load = os.cpu_count() or 1, os.getloadavg()[0]
+    cores = os.cpu_count() or 1
+    load = os.getloadavg()[0]
     if load > cores + 1:
         say(f"BUSY: a load of {load:.1f} on {cores} cores; wall clocks measure the neighbours too, rows `/cpu` do not.")
     say(f"Measured on {cores} cores, load {load:.1f}, Python {platform.python_version()}.")
@@ -173,7 +174,8 @@ def _bars(row: Row) -> tuple[str, str]:
     target = bar_of(row)
     if target is None:
         return "", ""
-    comparison, unit = ("≥" if target.higher_is_better else "≤"), ("x" if target.of_ratio else "")
+    comparison = "≥" if target.higher_is_better else "≤"
+    unit = "x" if target.of_ratio else ""
     return f"{comparison} {_number(target.must)}{unit}", f"{comparison} {_number(target.goal)}{unit}"
 
 

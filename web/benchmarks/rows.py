@@ -44,7 +44,8 @@ class Bar:
     def reached(self, number: float) -> str:
         """Return the best level that the number meets, `goal` or `must`, or `short` if it meets neither."""
         for level, limit in (("goal", self.goal), ("must", self.must)):
-            if number >= limit if self.higher_is_better else number <= limit:
+            is_met = number >= limit if self.higher_is_better else number <= limit
+            if is_met:
                 return level
         return "short"
 
@@ -52,7 +53,9 @@ class Bar:
         """Return the number relative to the required level. A result above 1 misses the target."""
         if self.higher_is_better:
             return self.must / number if number else float("inf")
-        return number / self.must if self.must else float("inf") if number else 0
+        if self.must:
+            return number / self.must
+        return float("inf") if number else 0
 
 
 def bar_of(row: Row) -> Bar | None:

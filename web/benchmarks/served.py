@@ -90,7 +90,8 @@ def serving(
     with socket.socket() as listener:
         listener.bind((HOST, 0))
         listener.listen(_BACKLOG)
-        socket_fd, port = listener.fileno(), int(listener.getsockname()[1])
+        socket_fd = listener.fileno()
+        port = int(listener.getsockname()[1])
         process = subprocess.Popen(  # noqa: S603 - our own command
             [sys.executable, "-m", *module, "--socket", str(socket_fd)],
             stdin=subprocess.PIPE,  # closes whenever this process exits, which stops the server

@@ -34,9 +34,11 @@ class Times:
 
     def take(self, act: Act) -> None:
         """Run an action and record how long it took."""
-        began, began_cpu = time.perf_counter_ns(), self.clock()
+        began = time.perf_counter_ns()
+        began_cpu = self.clock()
         act()
-        ended, ended_cpu = time.perf_counter_ns(), self.clock()
+        ended = time.perf_counter_ns()
+        ended_cpu = self.clock()
         self.wall.append((ended - began) * _MS)
         self.cpu.append((ended_cpu - began_cpu) * _MS)
 

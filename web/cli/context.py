@@ -68,12 +68,13 @@ def become_service(settings: Settings) -> str | None:
     path = None if file is None else file.path
     service = owner_of_first([settings.data_dir, path])
     with acting_as(service):  # a temporary switch, so that root can still load the code that reports errors
-        name, unreadable_path = own_account(), unreadable_program()
+        name = own_account()
+        unreadable_path = unreadable_program()
         is_readable = path is None or may(path, os.R_OK)
     if unreadable_path is not None:
         raise SettingsFileError(
-            f"Expected a program that the account of the service may read, but {name} may not read {unreadable_path}: install it"
-            " elsewhere, such as in /opt/saanphaen."
+            f"Expected a program that the account of the service may read, but {name} may not read {unreadable_path}:"
+            " install it elsewhere, such as in /opt/saanphaen."
         )
     if not is_readable:
         raise SettingsFileError(

@@ -126,7 +126,8 @@ def _restore(settings: Settings, database: Path, *, only_todays: bool) -> bool:
     from web.core.demo_clock import DemoClock
     from workflows.core.calendar import day_of
 
-    snapshot, now = read_snapshot(), SystemClock().now()
+    snapshot = read_snapshot()
+    now = SystemClock().now()
     if snapshot is None or not snapshot.suits(now, settings.site_on_paper):
         return False
     if only_todays and not snapshot.is_current(now):
@@ -161,7 +162,8 @@ def _load(settings: Settings, url: str) -> None:
     store = DirectoryStore(settings.data_dir / "files")
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
     with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as report_progress:
-        now, site = SystemClock().now(), settings.site_on_paper
+        now = SystemClock().now()
+        site = settings.site_on_paper
         is_new = build.load(url, now=now, store=store, progress=report_progress, site=site, pool=pool)
     if is_new:
         _forget_earlier_demo(settings)
@@ -211,7 +213,8 @@ def _run(settings: Settings, listener: socket.socket) -> None:
     environment = _environment(settings)
     server = demo_processes.start(["serve", "--socket", str(listener.fileno())], environment)
     processes = [server]
-    is_ready, report_at = False, time.monotonic()
+    is_ready = False
+    report_at = time.monotonic()
     detector = demo_processes.StallDetector(time.monotonic())
     try:
         while not stop_signal.to_stop:

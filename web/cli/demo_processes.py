@@ -99,10 +99,12 @@ class StallDetector:
     """Distinguishes a slow start from a hanging one: a slow process keeps using processor time."""
 
     def __init__(self, now: float) -> None:
-        self._progress_at, self._used = now, 0.0
+        self._progress_at = now
+        self._used = 0.0
 
     def is_stalled(self, now: float, used: float) -> bool:
         """Record the processor time used so far, and return whether it has not grown for STALL_SECONDS."""
         if used - self._used >= _PROGRESS_CPU_SECONDS:
-            self._progress_at, self._used = now, used
+            self._progress_at = now
+            self._used = used
         return now - self._progress_at > STALL_SECONDS

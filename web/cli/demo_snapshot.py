@@ -41,7 +41,7 @@ class Snapshot:
     """An intact snapshot that was created by the current code."""
 
     made_at: dt.datetime
-    site: str  #: The address that its sealed documents name.
+    site: str  #: The site URL in the sealed documents.
     database: bytes
     files: dict[str, bytes]  #: By path in the data folder.
 

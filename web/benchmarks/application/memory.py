@@ -49,7 +49,8 @@ def measure(run: Run) -> Iterator[Row]:
     ):
         initial_megabytes = _after_some(product, baseline, run.size(100, 4))
         take_turns((product, baseline), slice_of=run.size(100, 4), warm_up=0)
-        web, web_baseline = _resident(product), _resident(baseline)
+        web = _resident(product)
+        web_baseline = _resident(baseline)
         worker = worker_holds(url)
     yield run.row("memory", max(web, worker), web_baseline, "MB")
     yield run.row("memory/web", web, web_baseline, "MB")

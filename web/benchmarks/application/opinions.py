@@ -52,10 +52,8 @@ def measure(run: Run) -> Iterator[Row]:
     large_count, day_count, projects, concurrent_count = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
     now = SystemClock().now()
     with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
-        day_plan, large_plan = (
-            hearings.hear(made_up(day_count, min(projects, 25), now)),
-            hearings.hear(made_up(large_count, projects, now)),
-        )
+        day_plan = hearings.hear(made_up(day_count, min(projects, 25), now))
+        large_plan = hearings.hear(made_up(large_count, projects, now))
         sizes = [(hearings.state_size(large_plan), hearings.state_size(day_plan))]
         campaign_plan = hearings.hear(with_campaigns(large_count, now))
         settle(url)
@@ -67,7 +65,8 @@ def measure(run: Run) -> Iterator[Row]:
                 run, Drafter(browsers["planner"], large_plan), large_plan, hearings.task(large_plan, "answer").id
             )
             yield from _reading(run, Drafter(browsers["planner"], campaign_plan))
-            (drafter := Drafter(browsers["planner"], day_plan)).settle()
+            drafter = Drafter(browsers["planner"], day_plan)
+            drafter.settle()
         hearings.do(day_plan, "answer")  # fails if the planner left an opinion unanswered
         yield run.row("opinions/day", drafter.acts, unit="acts")
         yield run.row("opinions/day/answers", drafter.answers, unit="answers")
@@ -82,7 +81,8 @@ def measure(run: Run) -> Iterator[Row]:
 
 def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
     drafter.sort_in_bulk()
-    campaign, register = drafter.found("//*[@data-opinion]//@href")[0], f"{drafter.desk}/register"
+    campaign = drafter.found("//*[@data-opinion]//@href")[0]
+    register = f"{drafter.desk}/register"
     pages: dict[str, list[Act]] = {
         "desk": [partial(drafter.open, drafter.desk)],
         "register": [partial(drafter.open, register, page=page) for page in ("1", "100")],
@@ -105,7 +105,8 @@ def _reading(run: Run, drafter: Drafter) -> Iterator[Row]:
         yield run.row(f"opinions/page/{page}", _p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
     (burst_key,) = drafter.found("//*[@name='line']/@value")
     fields = {"line": burst_key, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
-    (times := Times()).take(partial(drafter.send, ".//*[@id='judge']", (), **fields))
+    times = Times()
+    times.take(partial(drafter.send, ".//*[@id='judge']", (), **fields))
     drafter.open(f"{drafter.desk}/held")
     assert not drafter.found("//@data-opinion")
     yield run.row("opinions/withhold", times.p95)
@@ -126,7 +127,8 @@ def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinio
         assert outcomes == [expected_outcome] * len(rows)
 
     for name, expected_outcome in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
-        (times := Times()).take(partial(import_workbook, expected_outcome))
+        times = Times()
+        times.take(partial(import_workbook, expected_outcome))
         yield run.row(name, times.p95)
 
 
@@ -135,22 +137,26 @@ def _report(run: Run, hearings: Hearings, url: str, key: str) -> Iterator[Row]:
     hearings.do(key, "publish_answers", "publish")
     cycle, unit = key.split("/")
     with hearings.at_work(key) as (uow, round_):
-        forms, first_answer = forms_of(uow, round_), index_of(uow.session, round_)[0][0]
+        forms = forms_of(uow, round_)
+        first_answer = index_of(uow.session, round_)[0][0]
     with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
-        open_page, report_url = Drafter(browsers["planner"], key).open, f"/p/{unit}/{cycle}/1/report"
+        open_page = Drafter(browsers["planner"], key).open
+        report_url = f"/p/{unit}/{cycle}/1/report"
         actions: list[Act] = [
             partial(open_page, report_url),
             partial(open_page, report_url, page="999"),
             partial(open_page, f"{report_url}/{first_answer}"),
         ]
         yield run.row("opinions/report", _p95(run, actions))
-    (times := Times()).take(partial(as_pdf, forms, Style(), b"{}"))
+    times = Times()
+    times.take(partial(as_pdf, forms, Style(), b"{}"))
     yield run.row("opinions/report/pdf", times.p95)
 
 
 def _p95(run: Run, actions: Sequence[Act]) -> float:
-    for action in () if run.quick else actions:  # the first time, templates are made
-        action()
+    if not run.quick:
+        for action in actions:  # the first request compiles the templates
+            action()
     times = Times()
     with run.profiled():
         for turn in range(run.size(40, 1)):

@@ -31,9 +31,13 @@ _MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _ALONE)
 
 def made_up(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
     """Generate opinions with distinct texts in the proportions of `_MIX`. Each campaign is a tenth of them."""
-    rng, submission_methods, sectors, opinions = random.Random(2577), list(Way), list(SECTORS), []  # noqa: S311 - no secret
+    rng = random.Random(2577)  # noqa: S311 - no secret
+    submission_methods = list(Way)
+    sectors = list(SECTORS)
+    opinions: list[NewOpinion] = []
     for number in range(count):
-        theme, project = _MIX[number % len(_MIX)], rng.randrange(projects)
+        theme = _MIX[number % len(_MIX)]
+        project = rng.randrange(projects)
         opinions.append(
             NewOpinion(
                 text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.name(rng)} และ{plans.name(rng)}",
@@ -52,7 +56,10 @@ class Drafter:
     """A simulated planner who opens the pages of a consultation round and submits their forms."""
 
     def __init__(self, browser: Browser, plan: str) -> None:
-        self._browser, self.desk, self.acts, self.answers = browser, f"/plans/{plan}/opinions/1", 0, 0
+        self._browser = browser
+        self.desk = f"/plans/{plan}/opinions/1"
+        self.acts = 0
+        self.answers = 0
         self.open(self.desk)
 
     def open(self, address: str, **query: str) -> None:
@@ -93,7 +100,8 @@ class Drafter:
         """Group the opinions by the project they refer to, and collect each campaign with a search."""
         self.open(f"{self.desk}/sort")
         self.send("contains(@action, '/by-object')")
-        self.open(register := f"{self.desk}/register")
+        register = f"{self.desk}/register"
+        self.open(register)
         for campaign in CAMPAIGNS:
             self.open(register, q=campaign)
             self.send(".//*[@id='put']", all=self.found("//*[@id='all']/@value")[0], topic=campaign)

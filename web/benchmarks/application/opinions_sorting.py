@@ -47,7 +47,8 @@ def with_campaigns(count: int, at: dt.datetime) -> list[NewOpinion]:
 
     Of every fifty, ten are near copies of a campaign's text. The others contain only a few words of it.
     """
-    rng, opinions = random.Random(2578), []  # noqa: S311 - no secret
+    rng = random.Random(2578)  # noqa: S311 - no secret
+    opinions: list[NewOpinion] = []
     for number in range(count):
         demand = _DEMANDS[number % len(_DEMANDS)]
         if number % _CYCLE < len(_DEMANDS):
@@ -65,19 +66,20 @@ def copies_and_topics(run: Run, hearings: Hearings, key: str) -> Iterator[Row]:
     """Detect the near copies in a round, sort its first 2% into topics, and suggest topics for the rest."""
     with hearings.at_work(key) as (_uow, round_):
         round_id = round_.id
-    (times := Times()).take(lambda: Comparer(hearings.engine).compare(round_id))
+    times = Times()
+    times.take(lambda: Comparer(hearings.engine).compare(round_id))
     yield run.row("opinions/copies", times.p95)
     with hearings.at_work(key) as (uow, round_):
         query = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
         ids, texts, labels = zip(*uow.session.execute(query.order_by(Opinion.id)), strict=True)
-        sorted_count, topic_count = max(len(ids) // 50, len(_DEMANDS)), len(_DEMANDS)
+        sorted_count = max(len(ids) // 50, len(_DEMANDS))
+        topic_count = len(_DEMANDS)
         topics = [groups.make_group(uow, round_, f"เรื่องที่ {topic_index}").id for topic_index in range(topic_count)]
         for topic_index, topic in enumerate(topics):
             groups.sort_into(uow, round_, topic, Opinion.id.in_(ids[topic_index:sorted_count:topic_count]))
         proposed: list[list[int]] = []
-        (times := Times()).take(
-            lambda: proposed.extend(map(means_of(uow.session, round_).likeliest, texts[sorted_count:]))
-        )
+        times = Times()
+        times.take(lambda: proposed.extend(map(means_of(uow.session, round_).likeliest, texts[sorted_count:])))
     yield from _found(run, labels)
     yield run.row("opinions/topics", times.p95)
     correct_count = sum(

@@ -37,7 +37,10 @@ def measure(run: Run) -> Iterator[Row]:
         person, task, year_id, projects = _open_task(url, run.size(100, 2))
         settle(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
-            browser, opening, listing, sending = browsers["planner"], Times(), Times(), Times()
+            browser = browsers["planner"]
+            opening = Times()
+            listing = Times()
+            sending = Times()
             for _ in range(run.size(40, 1)):
                 opening.take(lambda: text_of(browser.get(f"/tasks/{task}")))
                 listing.take(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))
@@ -52,7 +55,9 @@ def _open_task(url: str, count: int) -> tuple[str, str, int, list[int]]:
     """Create a budget year with a report due. Return the IDs of the planner, task, year and projects."""
     with closing(open_engine(url, clock=SystemClock())) as engine:
         with engine.unit_of_work() as uow:
-            people, today, week = populate(uow.session.connection(), uow.now), day_of(uow.now), dt.timedelta(weeks=1)
+            people = populate(uow.session.connection(), uow.now)
+            today = day_of(uow.now)
+            week = dt.timedelta(weeks=1)
             rows = [ProjectRow(f"p{index}", f"ปรับปรุงถนนสายที่ {index}", []) for index in range(count)]
             year_id = open_year(uow, UNIT, fiscal_year(today), rows).id
             activities = activities_of(uow.session, year_id).values()

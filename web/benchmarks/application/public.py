@@ -52,9 +52,9 @@ def measure(run: Run) -> Iterator[Row]:
     with run.database() as url, closing(open_engine(url)) as engine:
         pages = put_before_public(engine, run.size(1_000, 30), run.size(60, 2))
         with product(url, processes=1) as server:
-            first_loads, second_loads = (
-                [first_view(partial(_fetch, server.port), one) for one in pages] for _turn in range(2)
-            )
+            fetch = partial(_fetch, server.port)
+            first_loads = [first_view(fetch, page) for page in pages]
+            second_loads = [first_view(fetch, page) for page in pages]
         sending_rows = list(measure_sending(run, engine, url, next(page for page in pages if "/say" in page)))
     yield run.row("public", 1000 * max(load.seconds for load in second_loads))
     yield run.row("public/first-view", max(load.size for load in first_loads) / 1000, unit="kB")
@@ -109,7 +109,10 @@ def first_view(fetch: Callable[[str], bytes], page: str) -> View:
 
     `fetch` must return the response body without decompressing it.
     """
-    began, size, before_reading, urls = time.perf_counter(), 0, 0, [page]
+    began = time.perf_counter()
+    size = 0
+    before_reading = 0
+    urls = [page]
     for url in urls:
         body = fetch(url)
         size += len(body)

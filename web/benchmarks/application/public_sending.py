@@ -56,7 +56,8 @@ class Site:
     def tickets(self, count: int) -> list[dict[str, str]]:
         """Return the hidden fields of `count` forms, each with its proof of work solved."""
         with self.engine.reading() as read:
-            tickets, now = Tickets(SECRET, read.session.scalars(select(Consultation.id)).one()), read.now
+            tickets = Tickets(SECRET, read.session.scalars(select(Consultation.id)).one())
+            now = read.now
         return [_solved(*tickets.new(now, is_open=True, tries=range(1))) for _form in range(count)]
 
     def send(self, fields: Mapping[str, str], headers: Mapping[str, str]) -> str:
@@ -121,7 +122,8 @@ def flood(run: Run, site: Site, *, posts: int) -> Iterator[Row]:
 
     The spam has four equal parts: no form token, no proof of work, a reused proof and a new proof.
     """
-    solved, until = site.tickets(posts // 4), time.monotonic() + _LONGEST_FLOOD
+    solved = site.tickets(posts // 4)
+    until = time.monotonic() + _LONGEST_FLOOD
     forms = [form for ticket in solved for form in ({}, {"form_token": ticket["form_token"]}, solved[0], ticket)]
 
     def post(at: int) -> str:
@@ -137,7 +139,8 @@ def flood(run: Run, site: Site, *, posts: int) -> Iterator[Row]:
                 site.send(
                     {**as_a_browser(site.read(site.page)), "text": genuine_texts[-1]}, {"User-Agent": "telephone"}
                 )
-    spam, public_list = Opinion.text.startswith(_SPAM), site.read(f"{site.page.partition('/say')[0]}/opinions")
+    spam = Opinion.text.startswith(_SPAM)
+    public_list = site.read(f"{site.page.partition('/say')[0]}/opinions")
     counts = {
         "": site.count(spam, IS_IN),
         "/public": site.count(spam, Opinion.public_text.is_not(None)) + public_list.count(_SPAM),
@@ -174,7 +177,9 @@ def _official(site: Site) -> Browser:
 
 def _inbox(official: Browser, seconds: float) -> list[float]:
     """Load the inbox repeatedly and return each time in ms. Random pauses keep it out of step with the senders."""
-    rng, times, until = random.Random(2571), [], time.perf_counter() + seconds  # noqa: S311 - no secret
+    rng = random.Random(2571)  # noqa: S311 - no secret
+    times: list[float] = []
+    until = time.perf_counter() + seconds
     while (began := time.perf_counter()) < until:
         _page(official, "/tasks")
         times.append(1000 * (time.perf_counter() - began))

@@ -63,7 +63,8 @@ def measure(run: Run) -> Iterator[Row]:
     if run.profile is not None:
         yield from _in_this_process(run, people)
         return
-    product_timings, baseline_timings = Mornings(), Mornings()
+    product_timings = Mornings()
+    baseline_timings = Mornings()
     password_hash = hash_password(_PASSWORD)
     with run.database() as url, office(url, people) as served_office:
         sign_in_at_once(served_office)  # warms up
@@ -111,7 +112,8 @@ def sign_in_at_once(served_office: Office) -> list[float]:
 
 def _at_once(actions: Sequence[Callable[[], object]], *, threads: int = 0) -> list[float]:
     """Start all actions together, or `threads` at a time, and return the ms until each finished."""
-    thread_count, began = threads or len(actions), 0
+    thread_count = threads or len(actions)
+    began = 0
 
     def begin() -> None:
         nonlocal began
@@ -140,7 +142,8 @@ def _in_this_process(run: Run, people: int) -> Iterator[Row]:
 
 def _accounts(engine: ProcessEngine, people: int) -> list[str]:
     """Create accounts for the given number of planners, one per province, and return the logins."""
-    password_hash, now = hash_password(_PASSWORD), SystemClock().now()
+    password_hash = hash_password(_PASSWORD)
+    now = SystemClock().now()
     persons = [installation.planner(province_code).id for province_code in installation.province_codes()[:people]]
     with engine.unit_of_work() as uow:
         for person in persons:

@@ -89,7 +89,9 @@ def _diagram(run: Run, url: str, task_id: str) -> Row:
         )
     database.dispose()
     content = bundle(_LARGEST)[f"{_LARGEST}.bpmn"]
-    first, second, baseline = Times(), Times(), Times()
+    first = Times()
+    second = Times()
+    baseline = Times()
     for _ in range(run.size(15, 3)):
         engine = open_engine(url)
         try:

@@ -106,7 +106,8 @@ class ApprovalFloor:
 
     def complete_one_of_many(self, task_id: int, person: str, variables: dict[str, object]) -> None:
         """Complete one of an instance's parallel tasks without creating another."""
-        connection, now = self.floor, self.now()
+        connection = self.floor
+        now = self.now()
         with connection.transaction():
             instance, element, *_rest, version, state, text = connection.execute(_READ, (task_id,)).fetchone()
             connection.execute(_DONE, (now, person, task_id))
@@ -125,7 +126,8 @@ class ApprovalFloor:
         self, task_id: int, person: str, candidate: str, variables: dict[str, object], *, again: bool = False
     ) -> None:
         """Write what `complete` writes, in the transaction of the caller."""
-        connection, now = self.floor, self.now()
+        connection = self.floor
+        now = self.now()
         instance, element, _name, _state, _candidate, version, _instance_state, text = connection.execute(
             _READ, (task_id,)
         ).fetchone()

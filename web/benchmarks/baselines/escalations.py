@@ -54,7 +54,8 @@ class LadderFloor:
 
     def climb(self, now: dt.datetime) -> None:
         """Write the reminders that are due, in batches."""
-        moment, later = self._write(now), self._write(now + dt.timedelta(days=4))
+        moment = self._write(now)
+        later = self._write(now + dt.timedelta(days=4))
         while deadlines := self._floor.execute(_FIND, (moment,)).fetchall():
             with self._floor.transaction():
                 self._floor.many(

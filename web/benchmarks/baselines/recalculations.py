@@ -25,7 +25,8 @@ _FILL: Final = (
     "INSERT INTO floor_task (run_id, due) SELECT n, ? FROM numbers",
     "INSERT INTO floor_clock (due, next_at) SELECT ?, '2027-01-04' FROM numbers",
 )
-_OLD, _NEW = "2027-01-11T16:59:59+00:00", "2027-01-12T16:59:59+00:00"
+_OLD = "2027-01-11T16:59:59+00:00"
+_NEW = "2027-01-12T16:59:59+00:00"
 _READ: Final = (
     "SELECT t.id, t.run_id, r.head FROM floor_task t JOIN floor_run r ON r.id = t.run_id WHERE t.id > ? "
     "ORDER BY t.id LIMIT 250"

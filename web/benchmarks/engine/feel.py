@@ -52,7 +52,8 @@ def measure(run: Run) -> Iterator[Row]:
     if run.store.name != "sqlite":
         return
     for name, feel, python in _TESTS:
-        product, baseline = _of_feel(feel), _of_python(python)
+        product = _of_feel(feel)
+        baseline = _of_python(python)
         if product() is not baseline():
             raise Differs(name)
         yield per_second(run, name, product, baseline, _AT_ONCE if name != "feel/list-76" else _AT_ONCE // 10)

@@ -65,7 +65,8 @@ class _Product:
     """A process of one shape, deployed in the engine."""
 
     def __init__(self, engine: ProcessEngine, shape: Shape) -> None:
-        self._engine, self._shape = engine, shape
+        self._engine = engine
+        self._shape = shape
         engine.deploy(shape.files(OURS), actor="bench")
 
     def once(self) -> None:

@@ -69,7 +69,8 @@ def _fill(engine: ProcessEngine, url: str, waiting: int, due: int) -> list[dt.da
     """Start an instance for each province and clone its task and deadline. Return the reminder times."""
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:ladder:{province}")
-    deadlines, tasks = Base.metadata.tables["clock_clock"], Base.metadata.tables["bpm_task"]
+    deadlines = Base.metadata.tables["clock_clock"]
+    tasks = Base.metadata.tables["bpm_task"]
     database = open_database(url)
     with database.begin() as connection:
         original_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()

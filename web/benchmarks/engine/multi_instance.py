@@ -24,7 +24,8 @@ from web.benchmarks.workloads import installation
 if TYPE_CHECKING:
     from engine import Actor, ProcessEngine
 
-FEW, MANY = 76, 760
+FEW = 76
+MANY = 760
 _SLICE: Final = 19
 _SEED: Final = 2571
 

@@ -67,7 +67,8 @@ def _announce(engine: ProcessEngine) -> None:
         days_off = read_calendar(uow.session, ("TH",)).days_off
         day = days_off.shift(day_of(uow.now), 1)
         announce(uow, Change(add=[SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL)]), note="ประกาศวันหยุดพิเศษ")
-    scheduled_job, processed_count = recounting(), 1
+    scheduled_job = recounting()
+    processed_count = 1
     while processed_count:
         with engine.unit_of_work() as uow:
             processed_count = scheduled_job.run(uow)

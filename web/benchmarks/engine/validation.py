@@ -42,7 +42,8 @@ def measure(run: Run) -> Iterator[Row]:
         times = alternate(sides, slice_of=2, warm_up=1, around={"product": run.profiled})
         medians[size] = times["product"].median, times["floor"].median
         yield run.row(f"validation/{size}", *medians[size])
-    large, small = _SIZES[-1], _SIZES[-2]
+    large = _SIZES[-1]
+    small = _SIZES[-2]
     yield run.row("validation", *medians[large])
     growth, baseline_growth = (medians[large][side] / large / (medians[small][side] / small) for side in (0, 1))
     yield run.row(f"validation/{large}-to-{small}", growth, baseline_growth, "x")

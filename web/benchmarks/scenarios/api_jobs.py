@@ -26,7 +26,11 @@ from web.benchmarks.served import HOST, SECRET, Server, serving
 from web.benchmarks.timing import Times
 from web.benchmarks.workloads import installation
 
-JOBS, BATCH, POLLS, PAGES, WARM_UP = 300, 20, 60, 100, 10
+JOBS = 300
+BATCH = 20
+POLLS = 60
+PAGES = 100
+WARM_UP = 10
 UNIT = "TH-52"
 ASK = {"type": "external.bench", "timeout": 60_000, "maxJobsToActivate": BATCH, "requestTimeout": 60_000}
 

@@ -16,7 +16,8 @@ from web.benchmarks.run import Run
 from web.benchmarks.timing import Times
 from web.simulation.demo.people import PLANNER
 
-STARTS, REQUESTS = 3, 20
+STARTS = 3
+REQUESTS = 20
 
 
 def _fetch(visitor: requests.Session, url: str) -> str:

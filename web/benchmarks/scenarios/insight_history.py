@@ -63,7 +63,9 @@ class Copier:
     def copy(self, table: str, row: Record, /, **changes: object) -> Record:
         """Queue a copy of a row for insertion, with shifted times and a new ID."""
         moved = {column: self.move(value) for column, value in row.items() if isinstance(value, dt.datetime)}
-        new = row | moved | changes | ({"id": next(self.ids[table])} if table in self.ids else {})
+        new = row | moved | changes
+        if table in self.ids:
+            new["id"] = next(self.ids[table])
         self.copies[table].append(new)
         return new
 
@@ -162,7 +164,8 @@ def _copy_plan(copier: Copier, original: Record, cycle: Record, unit: str) -> No
 def _copy_task(copier: Copier, task: Record, instance: Record, plan: Record) -> Iterator[int]:
     """Yield the IDs of a task's copies. An open task is copied once, to match the instance's stored state."""
     owner = {"instance_id": instance["id"], "business_key": plan["plan_key"]}
-    for number in range(OFFICE_FACTOR if task["element_id"] in OFFICE_STEPS and task["ended_at"] else 1):
+    copy_count = OFFICE_FACTOR if task["element_id"] in OFFICE_STEPS and task["ended_at"] else 1
+    for number in range(copy_count):
         wait_id = f"{task['wait_id']}-{number}" if number else task["wait_id"]
         task_id = copier.copy("bpm_task", task, wait_id=wait_id, **owner)["id"]
         for step in copier.find("plan_step", "task_id", str(task["id"])):

@@ -27,7 +27,9 @@ from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.organization.geography import clusters, provinces
 
 ALL_UNITS = (*provinces(), *clusters())
-PROJECTS, STANDBY, YEARS = 25, 2, 5
+PROJECTS = 25
+STANDBY = 2
+YEARS = 5
 
 
 def build(engine: ProcessEngine, units: Sequence[str]) -> dict[tuple[str, int], int]:
@@ -73,7 +75,8 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
         for rank in range(1, PROJECTS + 1)
     ]
     year_id = open_year(uow, unit, year, rows).id
-    activities, start = list(activities_of(uow.session, year_id).values()), fiscal_month_end(year, 0)
+    activities = list(activities_of(uow.session, year_id).values())
+    start = fiscal_month_end(year, 0)
     speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
     requested = {activity: activity.requested or 0 for activity in activities}
     results = {
@@ -98,9 +101,11 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
 
 
 def _statement(uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date, money: Mapping[Any, Figures]) -> None:
-    session, total = uow.session, sum(figures.budget for figures in money.values())
+    session = uow.session
+    total = sum(figures.budget for figures in money.values())
     blank = dict.fromkeys(("reference", "file_name", "file_sha256", "sha256"), "")
-    session.add(statement := Statement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0))
+    statement = Statement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0)
+    session.add(statement)
     session.flush()
     lines = [
         {"statement_id": statement.id, "position": position, "key": activity.uid, "text": activity.name}

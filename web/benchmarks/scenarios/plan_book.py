@@ -43,7 +43,8 @@ WORDS = ("จังหวัด", "พัฒนา", "เกษตร", "ปร�
 
 def _picture(rng: random.Random, kind: str) -> Any:
     """Return a distinct 1600 by 1200 image: a smooth JPEG like a photograph, or a PNG with flat areas like a map."""
-    small, file = Image.frombytes("RGB", (160, 120), rng.randbytes(160 * 120 * 3)), io.BytesIO()
+    small = Image.frombytes("RGB", (160, 120), rng.randbytes(160 * 120 * 3))
+    file = io.BytesIO()
     small.resize((1600, 1200), Image.Resampling.BICUBIC if kind == "jpeg" else Image.Resampling.NEAREST).save(
         file, kind
     )

@@ -35,7 +35,8 @@ from workflows.plans.documents.render_job import Press
 from workflows.simulation.replay.player import sample_pdf
 from workflows.simulation.replay.scenes import BESIDE_CONTENT
 
-PROJECTS, PLANS = 150, 20
+PROJECTS = 150
+PLANS = 20
 
 
 class TimedTasks:
@@ -79,7 +80,8 @@ class TimedTasks:
 
     def _print(self) -> None:
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
-        renderer, began = Press(self.product.engine, site=""), time.perf_counter()
+        renderer = Press(self.product.engine, site="")
+        began = time.perf_counter()
         if self.printing_seconds:
             with patch.object(print_data, "printed", lambda *_args: b"paper"):
                 renderer.print_due()

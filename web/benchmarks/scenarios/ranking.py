@@ -21,13 +21,16 @@ from web.benchmarks.scenarios.measuring import (
 )
 from workflows.organization.geography import clusters, provinces
 
-PROJECTS, NATIONAL, REQUESTS = 500, 2200, 100
+PROJECTS = 500
+NATIONAL = 2200
+REQUESTS = 100
 BRIEF = {"reason": "เกษตรกรในพื้นที่ขาดแคลนน้ำในฤดูแล้งติดต่อกันหลายปี " * 20}
 
 
 def _moves(browser: Any, url: str, count: int) -> Iterator[float]:
     """Yield the time of each random move, sent as the page's script sends it."""
-    rng, order = random.Random(1), [f"p{number}" for number in range(PROJECTS)]
+    rng = random.Random(1)
+    order = [f"p{number}" for number in range(PROJECTS)]
     form = {"version": browser.get(f"{url}/version").json["version"], "csrf_token": token_of(browser.client)}
     for _ in range(count):
         old_index, new_index = rng.sample(range(PROJECTS), 2)

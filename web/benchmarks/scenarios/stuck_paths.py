@@ -29,7 +29,8 @@ def measure(run: Run) -> Iterator[Row]:
                     problems = read.deployments.check_proposed(files, goes_back=True)
                 errors = [(problem.rule, problem.element_id) for problem in problems if problem.severity == "error"]
                 injected_counts[kind] += 1
-                rejected_counts[kind] += bool(errors)
+                if errors:
+                    rejected_counts[kind] += 1
                 if len(errors) != 1:
                     run.notes.append(f"{process_id}, {kind} at {element_id}: {errors}")
     for kind, count in injected_counts.items():

@@ -90,7 +90,9 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
         for code, province in provinces().items()
     ] + [(code, Level.CLUSTER, cluster.name_th, cluster.region, None) for code, cluster in clusters().items()]
     cycle_count = -(-scale.plans // len(planning_units))
-    cycles, units, dues = [], [], []
+    cycles = []
+    units = []
+    dues = []
     plans: list[dict[str, object]] = []
     for number in range(1, cycle_count + 1):
         age = cycle_count - number
@@ -128,9 +130,9 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
             )
     for table, rows in ((Cycle, cycles), (CycleUnit, units), (CycleDue, dues), (Document, plans)):
         connection.execute(insert(table), rows)
-    return {str(one["code"]): str(one["name"]) for one in cycles} | {
-        str(one["plan_key"]): str(one["title"]) for one in plans
-    }
+    cycle_names = {str(cycle["code"]): str(cycle["name"]) for cycle in cycles}
+    plan_titles = {str(plan["plan_key"]): str(plan["title"]) for plan in plans}
+    return cycle_names | plan_titles
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,13 +155,13 @@ def _elements(process_id: str, definition_id: int, diagram: bytes) -> Iterator[_
             for level in levels:
                 for position in _positions_of(process_id, step.element_id, level):
                     yield _Element(
-                        definition_id,
-                        level,
-                        process_id,
-                        step.element_id,
-                        step.name,
-                        stage_of(process_id, step.element_id),
-                        position,
+                        definition_id=definition_id,
+                        level=level,
+                        process_id=process_id,
+                        element_id=step.element_id,
+                        name=step.name,
+                        stage=stage_of(process_id, step.element_id),
+                        position=position,
                     )
 
 

@@ -70,7 +70,8 @@ class Office:
     def rewrite(self, key: str, uid: str) -> None:
         """Add `REVISED` to the start and end of every fifth paragraph of a chapter."""
         with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
-            (chapter,), word = working_copy.part(uid).every(Section), Run(text=REVISED)
+            (chapter,) = working_copy.part(uid).every(Section)
+            word = Run(text=REVISED)
             blocks = enumerate(chapter.body.blocks)
             revised_blocks = tuple(
                 block if index % 5 else replace(block, runs=(word, *block.runs, word)) for index, block in blocks
@@ -98,9 +99,12 @@ class Office:
         rng = random.Random(2575)  # noqa: S311 - no secret
         with self._engine.unit_of_work() as uow:
             for document in self._open(uow, units, 0):
-                edition, file = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now), document.unit
+                edition = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now)
+                file = document.unit
                 sealing.name_in_draft(uow.session, edition, file.encode(), actor=SYSTEM, now=uow.now)
-                edition.state, edition.sealed_at, document.submitted_at = EditionState.SUBMITTED, uow.now, uow.now
+                edition.state = EditionState.SUBMITTED
+                edition.sealed_at = uow.now
+                document.submitted_at = uow.now
                 shared_columns = {"sha256": hashlib.sha256(file.encode()).hexdigest(), "satang": 10**8}
                 empty_columns = dict.fromkeys(("leads", "places", "offices", "areas", "points"), "")
                 rows = [

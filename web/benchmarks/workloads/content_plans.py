@@ -28,7 +28,10 @@ UNIT: Final = "TH-52"
 FRAME: Final = Frame(
     plan=f"FY2571-NEW/{UNIT}", unit=UNIT, level="province", first_year=2028, last_year=2032, fiscal_year=2028
 )
-_ISSUES, _GUIDELINES, _INDICATORS, _SETS = 5, 15, 40, 10
+_ISSUES = 5
+_GUIDELINES = 15
+_INDICATORS = 40
+_SETS = 10
 _DEEDS: Final = ("ก่อสร้าง", "ปรับปรุง", "พัฒนา", "ซ่อมแซม", "ขยาย", "ฟื้นฟู", "ยกระดับ", "เพิ่มประสิทธิภาพ")
 _THINGS: Final = (
     "ถนนคอนกรีตเสริมเหล็ก",
@@ -91,7 +94,11 @@ def text(dice: random.Random, signs: int) -> str:
 
 
 def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
-    project_uid, is_complete = uid(Kind.PROJECT, index), index % 10 != 1
+    project_uid = uid(Kind.PROJECT, index)
+    is_complete = index % 10 != 1
+    links = [_link(Kind.GUIDELINE, index % _GUIDELINES)]
+    if is_complete:
+        links.append(_link(Kind.INDICATOR, index % _INDICATORS))
     body = Project(
         name=name(rng),
         reason=text(rng, 200),
@@ -101,9 +108,7 @@ def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
         target_group=text(rng, 30),
         first_year=FRAME.first_year,
         last_year=FRAME.last_year,
-        links=(_link(Kind.GUIDELINE, index % _GUIDELINES), _link(Kind.INDICATOR, index % _INDICATORS))[
-            : 1 + is_complete
-        ],
+        links=tuple(links),
         places=(rng.choice(_places()),) if is_complete else (),
         parties=(Party(name="โครงการชลประทานลำปาง", unit=f"{UNIT}-A8"),),
     )

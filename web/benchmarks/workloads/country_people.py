@@ -50,7 +50,9 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
     """Insert partner organisations, people, appointments and accounts. Return the people's IDs by position."""
     _write_partners(connection)
     holders: dict[str, list[str]] = {}
-    people, appointments, accounts = [], [], []
+    people = []
+    appointments = []
+    accounts = []
     password_hash = hash_password(PASSWORD)  # only once, because hashing is deliberately slow
     since = now - dt.timedelta(days=3650)
     for number, position in enumerate(_positions()):
@@ -77,7 +79,8 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
 
 
 def _write_partners(connection: Connection) -> None:
-    units, positions = [], []
+    units = []
+    positions = []
     for province in provinces().values():
         for suffix, role, kind, sector, owes_data, name in PARTNERS:
             code = f"{province.code}-{suffix}"

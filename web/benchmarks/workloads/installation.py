@@ -24,7 +24,8 @@ FORM: Final = "bench-sign.form"
 SENT: Final = ("TaskCreated", "TaskCompleted", "InstanceEnded")
 """The events that are also written to the outbox, as if a webhook had subscribed to them."""
 
-PLANNERS, GOVERNOR = "province_strategy", "governor"
+PLANNERS = "province_strategy"
+GOVERNOR = "governor"
 
 
 def planner(province: str) -> Actor:
@@ -64,7 +65,8 @@ def _staff(engine: ProcessEngine) -> None:
     """Insert a planner and a governor for every province in bulk, because one by one would be too slow."""
     now = SystemClock().now()
     titles: Mapping[str, str] = {PLANNERS: "เจ้าหน้าที่วิเคราะห์", GOVERNOR: "ผู้ว่าราชการ"}
-    people, appointments = [], []
+    people = []
+    appointments = []
     for code, province in provinces().items():
         for role, title in titles.items():
             actor = _in_office(role, code)

@@ -44,7 +44,8 @@ class Hearings:
 
     def __init__(self, url: str, now: dt.datetime, projects: int) -> None:
         self._projects = projects
-        self._clock, self._years = ScriptClock(now - 3 * _NOTICE), count(2571)
+        self._clock = ScriptClock(now - 3 * _NOTICE)
+        self._years = count(2571)
         self.engine = open_engine(url, clock=self._clock, deploy=True)
         with self.engine.unit_of_work() as uow:
             self._people = populate(uow.session.connection(), uow.now)
@@ -56,7 +57,8 @@ class Hearings:
 
     def hear(self, opinions: Sequence[NewOpinion]) -> str:
         """Draft a new plan, record the opinions and hold the meeting. Return the plan's key."""
-        key, day = self._drafted(), day_of(self._clock.now() + _NOTICE)
+        key = self._drafted()
+        day = day_of(self._clock.now() + _NOTICE)
         invited = self.engine.task(self.task(key, "plan_meeting").id).variables["suggested"]
         self.do(key, "plan_meeting", meeting_date=day, place="หอประชุม", channel="onsite", invitations=invited)
         Press(self.engine, site="").print_due()
@@ -91,7 +93,8 @@ class Hearings:
 
     def do(self, key: str, element: str, outcome: str | None = None, **answers: object) -> None:
         """Complete an open task as a holder of its candidate position."""
-        task, outcome_variables = self.task(key, element), {"outcome": outcome} if outcome else {}
+        task = self.task(key, element)
+        outcome_variables = {"outcome": outcome} if outcome else {}
         self.engine.complete(
             task.id, {**answers, **outcome_variables}, self._holder(task.candidate_groups[0]), outcome=outcome
         )
@@ -101,14 +104,17 @@ class Hearings:
 
     def _drafted(self) -> str:
         with self.engine.unit_of_work(self._holder(ROLES["ministry"])) as uow:
-            units, today, year = units_for_cycle(uow.session, [plans.UNIT], uow.now), day_of(uow.now), next(self._years)
+            units = units_for_cycle(uow.session, [plans.UNIT], uow.now)
+            today = day_of(uow.now)
+            year = next(self._years)
             new_cycle = NewCycle(fiscal_year=year, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
             cycle = open_cycle(uow, new_cycle)
         self.do(cycle, "draft_criteria", basis="มติ ก.น.บ.", calendar=usual_calendar(today))
         for step in ("criteria_resolution", "cabinet_criteria"):
             self.do(cycle, step, "approve", meeting_no="1/2569", meeting_date=today)
         self.do(cycle, "circular", document_number="นร 1100/ว 1", document_date=today)
-        self.do(key := plan_key(cycle, plans.UNIT), "work_plan", note="แผนงาน", questions="ข้อมูล")
+        key = plan_key(cycle, plans.UNIT)
+        self.do(key, "work_plan", note="แผนงาน", questions="ข้อมูล")
         self.do(key, "close_collection", comment="ปิดรับตามกำหนด")
         self.do(key, "analysis", summary="วิเคราะห์")
         self.do(key, "survey", respondents=10, summary="สำรวจ")

@@ -49,9 +49,8 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
         audit = backup.manifest.audit
         files = sum(member.name.startswith("files/") for member in backup.manifest.members)
         rows = sum(backup.manifest.counts.values())
-        say(
-            f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {backup.manifest.revision}."
-        )
+        revision = backup.manifest.revision
+        say(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {revision}.")
         say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
     for finding in backup.findings:
         _say_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")

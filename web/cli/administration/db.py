@@ -24,7 +24,7 @@ def command() -> None:
 def upgrade(revision: str) -> None:
     """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
     from engine import current_revision, has_only_engine_tables, head_revision
-    from engine import upgrade as bring_up
+    from engine import upgrade as upgrade_schema
     from web.cli.context import read_settings
     from web.core.config.databases import make_folder
 
@@ -33,17 +33,17 @@ def upgrade(revision: str) -> None:
     with _opened(url) as database:
         embedded = has_only_engine_tables(database)
         before = None if embedded else current_revision(database)
-        bring_up(database, revision, engine_only=False)
+        upgrade_schema(database, revision, engine_only=False)
         after = current_revision(database)
     if before is not None and after == head_revision():
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(read_settings(), from_revision=before)
-    say(
-        f"Nothing to do: the database is at {after}."
-        if before == after
-        else f"Upgraded: {before or ('engine tables only' if embedded else 'empty')} → {after}."
-    )
+    if before == after:
+        say(f"Nothing to do: the database is at {after}.")
+    else:
+        without_revision = "engine tables only" if embedded else "empty"
+        say(f"Upgraded: {before or without_revision} → {after}.")
 
 
 @command.command(short_help="Downgrade the schema to a revision.")
@@ -57,14 +57,14 @@ def downgrade(revision: str) -> None:
     This deletes the data in tables and columns that later revisions added. The revision `base` removes all tables.
     """
     from engine import current_revision
-    from engine import downgrade as bring_down
+    from engine import downgrade as downgrade_schema
     from web.core.config.databases import ensure_installed
 
     url = _url()
     ensure_installed(url)
     with _opened(url) as database:
         before = current_revision(database)
-        bring_down(database, revision)
+        downgrade_schema(database, revision)
         after = current_revision(database)
     say(f"Downgraded: {before or 'empty'} → {after or 'empty'}.")
 
@@ -76,7 +76,8 @@ def current(ctx: click.Context) -> None:
     from engine import head_revision
     from web.core.config.databases import revision_at
 
-    installed, required = revision_at(_url()), head_revision()
+    installed = revision_at(_url())
+    required = head_revision()
     say(f"database {installed or 'empty'}")
     say(f"product  {required}")
     ctx.exit(0 if installed == required else 1)

@@ -47,7 +47,7 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
 
     from web.administration.privacy.anonymisation import record_act
     from web.administration.privacy.exports import counts
-    from web.administration.privacy.exports import export as pieces_of
+    from web.administration.privacy.exports import export as export_chunks
     from web.cli.context import opened
 
     find = _finder(person, also, named=named)
@@ -59,11 +59,10 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
         with engine.reading() as read:
             descriptor = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-                for chunk in pieces_of(read.session, subject, read.now, texts=True, progress=report_progress):
+                for chunk in export_chunks(read.session, subject, read.now, texts=True, progress=report_progress):
                     file.write(chunk)
-    say(
-        f"{out}: {sum(row_counts.values())} rows of the person in {len(row_counts)} tables, and the texts that name them."
-    )
+    total_rows = sum(row_counts.values())
+    say(f"{out}: {total_rows} rows of the person in {len(row_counts)} tables, and the texts that name them.")
 
 
 @command.command()
@@ -82,7 +81,7 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     The command first shows what it will remove and what the law requires it to keep. The audit log still verifies
     afterwards. A person who holds a position or has open tasks cannot be anonymised.
     """
-    from web.administration.privacy.anonymisation import anonymise as take_out
+    from web.administration.privacy.anonymisation import anonymise as anonymise_subject
     from web.administration.privacy.anonymisation import preview
     from web.cli.context import opened
 
@@ -94,7 +93,7 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
         if not yes:
             click.confirm("Take the person out? This cannot be undone", abort=True)
         with progress("Taking out") as report_progress, engine.unit_of_work() as uow:
-            result = take_out(uow, find(uow.session), reason=reason, progress=report_progress)
+            result = anonymise_subject(uow, find(uow.session), reason=reason, progress=report_progress)
     say(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
 
 

@@ -59,12 +59,14 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
         say_json({"token": token, **description})
     else:
         say(
-            f"Created {new_account.name}, valid through {new_account.last_day}. Store its token now; it is not shown again."
+            f"Created {new_account.name}, valid through {new_account.last_day}."
+            " Store its token now; it is not shown again."
         )
         say(token)
     if "deploy" in new_account.scopes and new_account.unit != NATION:
         click.echo("This account cannot deploy: all units share the processes, so that needs --unit TH.", err=True)
-    if not ((settings := read_settings()).api or settings.demo):
+    settings = read_settings()
+    if not (settings.api or settings.demo):
         click.echo("The server answers API requests only if it runs with SAANPHAEN_API=1.", err=True)
 
 
