@@ -1,4 +1,4 @@
-"""Errors that a person can act on, each in one line; everything else is a bug and keeps its traceback."""
+"""Formats errors that a user can fix as one line. Any other error is a bug and keeps its traceback."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from workflows.core.errors import DomainError
 
 
 def in_one_line(error: Exception) -> str | None:
-    """Return what to tell about an error, None when it is none that a person can act on."""
-    for kind, told in _TOLD:
-        if isinstance(error, kind):
-            words = told(error)
-            return " ".join(words.split()) if words else None
+    """Return a one-line message for an error, or None if it is not an error that a user can fix."""
+    for error_type, describe in _TOLD:
+        if isinstance(error, error_type):
+            message = describe(error)
+            return " ".join(message.split()) if message else None
     return None
 
 

@@ -1,4 +1,4 @@
-"""How processes end that have done all they had to."""
+"""Ends a finished process without the interpreter's slow shutdown."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import NoReturn
 
 
 def leave() -> NoReturn:
-    """End this process at once, all being done: taking an interpreter apart costs seconds on a busy machine."""
+    """Flush all output and exit at once. A normal interpreter shutdown takes seconds on a busy machine."""
     logging.shutdown()
     for stream in (sys.stdout, sys.stderr):
         stream.flush()

@@ -1,4 +1,4 @@
-"""The language of sentences that a command writes for people: the one asked for, else that of the terminal."""
+"""Selects the language of a command's output, from `--language` or the terminal's locale."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ language_option = click.option(
 
 @contextmanager
 def speaking(language: str | None) -> Iterator[None]:
-    """Let texts of the catalogue come in a language."""
+    """Translate messages into the given language, or the terminal's, within the block."""
     from flask import Flask
 
     from web.core.http.extensions import babel
 
-    spoken = language or _language_of_terminal()
-    speaker = Flask("web")
-    babel.init_app(speaker, default_locale=spoken, locale_selector=lambda: spoken)
-    with speaker.app_context():
+    locale = language or _language_of_terminal()
+    app = Flask("web")
+    babel.init_app(app, default_locale=locale, locale_selector=lambda: locale)
+    with app.app_context():
         yield
 
 
 def _language_of_terminal() -> str:
-    spoken = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
-    return "th" if spoken.startswith("th") else "en"
+    locale = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
+    return "th" if locale.startswith("th") else "en"

@@ -1,4 +1,4 @@
-"""Loads structlog for a service without the coloured tracebacks that it never writes: they weigh megabytes."""
+"""Imports structlog without rich, whose coloured tracebacks use megabytes of memory that services do not need."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import sys
 
 
 def load_lean_log() -> None:
-    """Import structlog as where rich is not installed; whoever asks for rich later gets it."""
+    """Import structlog as if rich were not installed. Later imports of rich still work."""
     if "rich" in sys.modules:
         return
     sys.modules["rich"] = None  # type: ignore[assignment]  # Python's way to say that an import shall fail

@@ -1,4 +1,4 @@
-"""`saanphaen replay`: a real year on its real calendar, played through the services that the pages use."""
+"""`saanphaen replay`: simulate planning work on a real calendar, through the same services as the web pages."""
 
 from __future__ import annotations
 
@@ -41,8 +41,8 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     make_folder(database_url)
     files = read_environment().data_dir / "files" if is_kept(database_url) else None
-    with progress(year.upper()) as tell:
-        result = _watch(replay(database_url, files=files), tell)
+    with progress(year.upper()) as report_progress:
+        result = _watch(replay(database_url, files=files), report_progress)
     if as_json:
         say_json(result.as_json())
     else:
@@ -50,18 +50,20 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     ctx.exit(0 if result.verified else 1)
 
 
-def _watch(playing: Generator[tuple[int, int, StepLine], None, ReplayResult], tell: Tell) -> ReplayResult:
+def _watch(
+    replay_steps: Generator[tuple[int, int, StepLine], None, ReplayResult], report_progress: Tell
+) -> ReplayResult:
     while True:
         try:
-            done, total, _line = next(playing)
+            done, total, _line = next(replay_steps)
         except StopIteration as end:
-            found: ReplayResult = end.value
-            return found
-        tell(done, total)
+            result: ReplayResult = end.value
+            return result
+        report_progress(done, total)
 
 
 def _write(result: ReplayResult) -> None:
-    heads = ("unit", "process", "step", "actor", "planned", "actual", "days late", "outcome", "assumed")
+    headings = ("unit", "process", "step", "actor", "planned", "actual", "days late", "outcome", "assumed")
     rows = [
         (
             step.unit,
@@ -76,10 +78,12 @@ def _write(result: ReplayResult) -> None:
         )
         for step in result.steps
     ]
-    table("", heads, rows, right=("days late",))
+    table("", headings, rows, right=("days late",))
     say("Runs: " + ", ".join(f"{unit} {state}" for unit, state in sorted(result.instances.items())))
-    held = "verified, every chain holds" if result.verified else "NOT VERIFIED: `saanphaen audit verify` names the line"
-    say(f"Audit: {result.entries} entries, {held}.")
+    verdict = (
+        "verified, every chain holds" if result.verified else "NOT VERIFIED: `saanphaen audit verify` names the line"
+    )
+    say(f"Audit: {result.entries} entries, {verdict}.")
 
 
 def _planned(step: StepLine) -> str:

@@ -1,4 +1,4 @@
-"""`saanphaen worker`: runs what is due until it is told to stop.
+"""`saanphaen worker`: run due jobs until a stop signal arrives.
 
 The worker's parts are listed here and not in the declarations of the areas, because reading those imports all pages.
 The worker creates the application only when a job needs its templates.
@@ -29,8 +29,8 @@ if TYPE_CHECKING:
 
     _Polled = Callable[[dt.datetime], object]
 
-_LONGEST_GOODBYE: Final = 9.0  # seconds that the job in hand has when the worker is stopped
-_FOR_LETTERS: Final = 5.0  # of them for messages that are just being handed over
+_LONGEST_GOODBYE: Final = 9.0  # seconds that the current job has to finish
+_FOR_LETTERS: Final = 5.0  # the part of that time for messages that are being sent
 
 
 @click.command("worker", short_help="Run the background worker.")
@@ -59,30 +59,30 @@ def command(*, with_parent: bool) -> None:
 
     settings = read_settings()
     begin_service(settings)
-    # It signs nothing: the pages are only asked for the words of letters.
-    pages = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
-    duties = _duties(pages)
-    asked = {signal.SIGTERM, signal.SIGINT}
-    # Before any thread is there: threads inherit the mask, so that the signals wait for this one.
-    signal.pthread_sigmask(signal.SIG_BLOCK, asked)
+    # A random key is enough, because the worker uses the application only to render emails and signs nothing.
+    app_settings = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
+    scheduled_jobs = _duties(app_settings)
+    stop_signals = {signal.SIGTERM, signal.SIGINT}
+    # Block the signals before any thread starts. Threads inherit the mask, so only `sigwait` below receives them.
+    signal.pthread_sigmask(signal.SIG_BLOCK, stop_signals)
     if with_parent:
         threading.Thread(target=end_with_parent, daemon=True).start()
-    with opened(duties=duties, tell=lambda url: log.info("working", database=shown(url))) as engine:
-        app = cache(lambda: create_app(pages, engine=engine, people=OrganizationDirectory()))
-        sign, jobs = LifeSign(engine), _runners(engine, settings, app)
+    with opened(duties=scheduled_jobs, tell=lambda url: log.info("working", database=shown(url))) as engine:
+        app = cache(lambda: create_app(app_settings, engine=engine, people=OrganizationDirectory()))
+        heartbeat, jobs = LifeSign(engine), _runners(engine, settings, app)
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
-        teller, mailer = Teller(engine, pages, app), InvitationMailer(engine, pages, app)
-        polled: list[_Polled] = [sign, courier, teller, *jobs, *_maintenance(engine, settings), mailer]
+        public_notifier, mailer = Teller(engine, app_settings, app), InvitationMailer(engine, app_settings, app)
+        polled: list[_Polled] = [heartbeat, courier, public_notifier, *jobs, *_maintenance(engine, settings), mailer]
 
-        def after_beat(now: dt.datetime) -> None:
-            for part in polled:
-                part(now)
+        def after_poll(now: dt.datetime) -> None:
+            for component in polled:
+                component(now)
 
-        worker, ended = Worker(engine, after_beat=after_beat), threading.Event()
+        worker, ended = Worker(engine, after_beat=after_poll), threading.Event()
         worker.start()
-        keeper = threading.Thread(target=sign.keep, args=(ended,), daemon=True)
-        keeper.start()
-        signal.sigwait(asked)
+        heartbeat_thread = threading.Thread(target=heartbeat.keep, args=(ended,), daemon=True)
+        heartbeat_thread.start()
+        signal.sigwait(stop_signals)
         threading.Thread(target=_give_up, daemon=True).start()
         worker.stop()
         ended.set()
@@ -90,10 +90,10 @@ def command(*, with_parent: bool) -> None:
             job.stop()
         mailer.stop()
         courier.stop(timeout=_FOR_LETTERS)
-        teller.stop(timeout=_FOR_LETTERS / 2)
+        public_notifier.stop(timeout=_FOR_LETTERS / 2)
         mailer.wait(_FOR_LETTERS / 4)
-        keeper.join()  # what it is writing would outlive the sign, and keep the database open
-        sign.withdraw()
+        heartbeat_thread.join()  # a late write would restore the heartbeat and keep the database open
+        heartbeat.withdraw()
     leave()
 
 
@@ -160,22 +160,22 @@ def _duties(settings: Settings) -> list[Duty]:
     from web.organization.accounts.authentication.worker import PasswordRequests
     from workflows.participation.opinions.intake.rate_limits import Forgetting
 
-    duties: list[Duty] = [PasswordRequests(settings), Forgetting()]
+    scheduled_jobs: list[Duty] = [PasswordRequests(settings), Forgetting()]
     if settings.audit_key is not None:
-        duties.append(Anchoring(SigningKey.read(settings.audit_key), every=settings.audit_interval))
-    return duties
+        scheduled_jobs.append(Anchoring(SigningKey.read(settings.audit_key), every=settings.audit_interval))
+    return scheduled_jobs
 
 
 def _give_up() -> None:
-    """End when the job in hand takes too long: its transaction is rolled back, and another worker does it."""
+    """Exit if the current job takes too long. Its transaction is rolled back, and another worker runs it."""
     time.sleep(_LONGEST_GOODBYE)
     logging.getLogger("web.cli.worker").warning("worker_left_its_job")
     os._exit(1)
 
 
 def end_with_parent() -> None:
-    """Stop this process when its standard input closes: whoever started it has gone, however that was."""
-    # Not sys.stdin: its lock would be held by this thread when the interpreter ends.
+    """Stop this process when its standard input closes, which happens however the parent process exits."""
+    # Avoid reading through `sys.stdin`, because this thread would hold its lock when the interpreter exits.
     while os.read(sys.stdin.fileno(), 1024):
         pass
     os.kill(os.getpid(), signal.SIGTERM)

@@ -1,1 +1,1 @@
-"""What a release needs beside the code: licences, known weaknesses, the parts list."""
+"""Release tools: licence checks, vulnerability audits, the bill of materials, translations and reference tables."""

@@ -1,7 +1,7 @@
-"""Look for known weaknesses in all parts, `python -m web.release.audit`: Python's lock and the front end's.
+"""Checks the Python and front-end lock files for known vulnerabilities: `python -m web.release.audit`.
 
-Exit status 0: every part was looked up and none is known to be weak; 1: weak parts were found; 3: nothing weak
-was found, but some parts could not be looked up, so that nothing is proven.
+The exit status is 0 if every package was checked and none is vulnerable, and 1 if vulnerabilities were found. It is 3
+if none were found but some packages could not be checked.
 """
 
 from __future__ import annotations
@@ -20,32 +20,32 @@ from typing import Any, Final
 from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, front_end_parts, python_parts
 
 CLEAN, WEAK, NOT_REACHED = 0, 1, 3
-_PATIENCE: Final = 600  # seconds for one auditor
+_PATIENCE: Final = 600  # seconds for each audit tool
 
 
 @dataclass(slots=True)
 class Findings:
-    """What one auditor found in one lock."""
+    """The result of auditing one lock file."""
 
     lock: str
-    parts: int  # how many the lock has
+    parts: int  # the number of packages in the lock file
     looked_up: int = 0
-    weak: list[str] = field(default_factory=list)  # one line for each known weakness
-    not_reached: str = ""  # why not all were looked up
+    weak: list[str] = field(default_factory=list)  # one line for each known vulnerability
+    not_reached: str = ""  # why some packages could not be checked
 
     def lines(self) -> list[str]:
-        """Return what to tell about it."""
-        told = [f"{self.lock}: {self.looked_up} of {self.parts} parts looked up, {len(self.weak)} known weaknesses."]
-        told += [f"  {line}" for line in self.weak]
+        """Return the lines of the report."""
+        report = [f"{self.lock}: {self.looked_up} of {self.parts} parts looked up, {len(self.weak)} known weaknesses."]
+        report += [f"  {line}" for line in self.weak]
         if self.looked_up < self.parts:
-            told.append(
+            report.append(
                 f"  NOT CHECKED: the data on weaknesses could not be reached: {self.not_reached or 'no answer'}"
             )
-        return told
+        return report
 
 
 def audit_python(*, osv_url: str | None = None) -> Findings:
-    """Look up the Python lock in the index's own data, or in a service that speaks OSV."""
+    """Audit the Python lock file against the package index's data, or against an OSV service."""
     command = [sys.executable, "-m", "pip_audit", "-r", str(PYTHON_LOCK), "--disable-pip", "--format=json"]
     command += ["--progress-spinner=off", "--timeout=10"]
     if osv_url is not None:
@@ -54,7 +54,7 @@ def audit_python(*, osv_url: str | None = None) -> Findings:
 
 
 def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> Findings:
-    """Look up the front end's lock, build tools included, at the registry."""
+    """Audit the front end's lock file, including build tools, against the npm registry."""
     command = [*npm, "audit", "--json", "--package-lock-only", "--fetch-retries=0", "--fetch-timeout=10000"]
     if registry is not None:
         command.append(f"--registry={registry}")
@@ -66,83 +66,83 @@ def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> Findi
         return read_front_end(*_run(command, Path(folder)))
 
 
-def read_python(written: str, said: str) -> Findings:
-    """Read the report of pip-audit; a part that it skipped was not looked up, whatever its exit status says."""
-    found = Findings("Python", len(python_parts()))
-    report = _json(written)
+def read_python(stdout: str, said: str) -> Findings:
+    """Parse pip-audit's report. A skipped package counts as unchecked, whatever the exit status was."""
+    result = Findings("Python", len(python_parts()))
+    report = _json(stdout)
     if "dependencies" not in report:
-        found.not_reached = _last_line(said)
-        return found
-    for part in report["dependencies"]:
-        if "skip_reason" in part:
-            found.not_reached = str(part["skip_reason"])
+        result.not_reached = _last_line(said)
+        return result
+    for package in report["dependencies"]:
+        if "skip_reason" in package:
+            result.not_reached = str(package["skip_reason"])
             continue
-        found.looked_up += 1
-        found.weak += [_python_line(part, weakness) for weakness in part.get("vulns", ())]
-    return found
+        result.looked_up += 1
+        result.weak += [_python_line(package, vulnerability) for vulnerability in package.get("vulns", ())]
+    return result
 
 
-def read_front_end(written: str, said: str) -> Findings:
-    """Read the report of `npm audit`; one without its version is no report but an excuse."""
-    found = Findings("Front end", len(front_end_parts()))
-    report = _json(written)
+def read_front_end(stdout: str, said: str) -> Findings:
+    """Parse the report of `npm audit`. Output without a report version is an error message."""
+    result = Findings("Front end", len(front_end_parts()))
+    report = _json(stdout)
     if "auditReportVersion" not in report or "vulnerabilities" not in report:
-        found.not_reached = str(report.get("message") or _last_line(said))
-        return found
-    found.looked_up = found.parts
-    for name, weakness in report["vulnerabilities"].items():
-        told = [via for via in weakness.get("via", ()) if isinstance(via, dict)]
-        found.weak += [
-            f"{name}: {via.get('title', '')} ({via.get('severity', '')}) {via.get('url', '')}" for via in told
+        result.not_reached = str(report.get("message") or _last_line(said))
+        return result
+    result.looked_up = result.parts
+    for name, vulnerability in report["vulnerabilities"].items():
+        advisories = [via for via in vulnerability.get("via", ()) if isinstance(via, dict)]
+        result.weak += [
+            f"{name}: {via.get('title', '')} ({via.get('severity', '')}) {via.get('url', '')}" for via in advisories
         ]
-    return found
+    return result
 
 
 def verdict(all_findings: Sequence[Findings]) -> int:
-    """Return the exit status: weak parts count first, then what could not be looked up."""
-    if any(found.weak for found in all_findings):
+    """Return the exit status. Vulnerabilities take precedence over unchecked packages."""
+    if any(result.weak for result in all_findings):
         return WEAK
-    return NOT_REACHED if any(found.looked_up < found.parts for found in all_findings) else CLEAN
+    return NOT_REACHED if any(result.looked_up < result.parts for result in all_findings) else CLEAN
 
 
-def _python_line(part: Mapping[str, Any], weakness: Mapping[str, Any]) -> str:
-    mended = ", ".join(weakness.get("fix_versions") or ()) or "no version yet"
-    return f"{part['name']} {part['version']}: {weakness['id']}, mended in {mended}"
+def _python_line(package: Mapping[str, Any], vulnerability: Mapping[str, Any]) -> str:
+    fixed_versions = ", ".join(vulnerability.get("fix_versions") or ()) or "no version yet"
+    return f"{package['name']} {package['version']}: {vulnerability['id']}, mended in {fixed_versions}"
 
 
-def _json(written: str) -> dict[str, Any]:
+def _json(stdout: str) -> dict[str, Any]:
     try:
-        report = json.loads(written)
+        report = json.loads(stdout)
     except ValueError:
         return {}
     return report if isinstance(report, dict) else {}
 
 
-def _last_line(said: str) -> str:
-    return next((line.strip() for line in reversed(said.splitlines()) if line.strip()), "")
+def _last_line(stderr: str) -> str:
+    return next((line.strip() for line in reversed(stderr.splitlines()) if line.strip()), "")
 
 
 def _run(command: Sequence[str], folder: Path) -> tuple[str, str]:
     try:
-        done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=_PATIENCE, check=False)  # noqa: S603  # our own command
+        process = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=_PATIENCE, check=False)  # noqa: S603  # our own command
     except subprocess.TimeoutExpired:
         return "", f"no answer within {_PATIENCE} seconds"
-    return done.stdout, done.stderr
+    return process.stdout, process.stderr
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Look up both locks and tell; the exit status is the verdict."""
+    """Audit both lock files, print the results and return the exit status."""
     from web.frontend.build import find_node
 
     parser = argparse.ArgumentParser(prog="make audit", description="Look for known weaknesses in all parts.")
     parser.add_argument("--osv-url", help="a service that speaks OSV, in place of the package index's data")
     parser.add_argument("--npm-registry", help="a registry of npm other than the configured one")
-    given = parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
     sys.stderr.write("Looking up the parts of both locks; this takes up to a minute …\n")
     _node, npm = find_node()
-    found = [audit_python(osv_url=given.osv_url), audit_front_end(npm, registry=given.npm_registry)]
-    status = verdict(found)
-    for findings in found:
+    results = [audit_python(osv_url=options.osv_url), audit_front_end(npm, registry=options.npm_registry)]
+    status = verdict(results)
+    for findings in results:
         sys.stdout.write("\n".join(findings.lines()) + "\n")
     sys.stdout.write(_WORDS[status] + "\n")
     return status

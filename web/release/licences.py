@@ -1,6 +1,7 @@
-"""Lists the licences of all parts in docs/reference/licences.md, and fails for an incompatible one.
+"""Lists the licences of all dependencies in docs/reference/licences.md, and fails for an incompatible one.
 
-A licence fits when it stands in one of the two lists below with its reason; `--check` writes nothing.
+A licence is allowed if `SHIPPED` or, for development tools, `DEVELOPMENT` lists it with a reason. With `--check`,
+nothing is written.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ DEVELOPMENT: Final[Mapping[str, str]] = {
     "BSD-4-Clause": _TOOL,
     "CNRI-Python": _PERMISSIVE,
 }
-# Packages whose metadata name no licence of the SPDX list exactly; each was read in the text that the package brings.
+# Packages whose metadata has no exact SPDX identifier. Each entry comes from the package's own licence text.
 READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     **dict.fromkeys(
         ("authlib", "babel", "flask-babel", "flask-wtf", "itsdangerous", "jinja2", "joserfc", "segno", "wtforms"),
@@ -77,7 +78,7 @@ COPIED: Final[Mapping[str, str]] = {
     "CC0-1.0": "A Thai word list, from `words_th.txt` in PyThaiNLP 5.4.1, with long compound words removed.",
     "OFL-1.1": "The Sarabun font, used in printed forms.",
 }
-"""What stands in our own files and in no lock, by its licence."""
+"""Third-party material that is copied into the repository and is in no lock file, by licence."""
 _CLASSIFIERS: Final[Mapping[str, str]] = {
     "MIT License": "MIT",
     "Apache Software License": "Apache-2.0",
@@ -89,14 +90,14 @@ _licensing = get_spdx_licensing()
 
 @dataclass(frozen=True, slots=True)
 class Licensed:
-    """A part with its licence as an SPDX expression; empty when it states none."""
+    """A package and its licence as an SPDX expression, which is empty if the package states none."""
 
     part: Part
     licence: str
 
     @property
     def problem(self) -> str | None:
-        """What is wrong with the licence, None when it fits."""
+        """Why the licence is not allowed, or None if it is allowed."""
         if not self.licence:
             return f"{self.part.name} {self.part.version}: expected a licence, but the package states none."
         allowed = SHIPPED if self.part.shipped else DEVELOPMENT
@@ -107,7 +108,7 @@ class Licensed:
 
 
 def fits(expression: str, allowed: Mapping[str, str]) -> bool:
-    """Tell whether an SPDX expression can be kept with these licences: one side of OR, both sides of AND."""
+    """Return whether the allowed licences satisfy an SPDX expression: one side of an OR, and both sides of an AND."""
     try:
         return _fits(_licensing.parse(expression), allowed)
     except ExpressionError:
@@ -123,9 +124,9 @@ def _fits(parsed: Any, allowed: Mapping[str, str]) -> bool:
 
 
 def python_licences() -> list[Licensed]:
-    """Return the licences of the locked Python packages, as the installed ones state them.
+    """Return the licences of the locked Python packages, from the metadata of the installed packages.
 
-    A locked package that is not installed at that version states nothing.
+    A package that is not installed at its locked version gets an empty licence.
     """
     stated = {
         (canonicalize_name(row["Name"]), row["Version"]): _as_expression(row["Name"], row["License"])
@@ -140,7 +141,7 @@ def front_end_licences() -> list[Licensed]:
 
 
 def page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> str:
-    """Return docs/reference/licences.md."""
+    """Return the text of docs/reference/licences.md."""
     return "\n".join(_page(python, front_end)) + "\n"
 
 
@@ -157,20 +158,20 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
         "The application serves the licence texts of its browser libraries as `third-party-licences.txt`. Python",
         "packages install their own licence texts.",
     )
-    for heading, found, shipped in (
+    for heading, packages, shipped in (
         ("Python packages used at run time", python, True),
         ("Packages bundled for the browser", front_end, True),
         ("Python packages used only in development", python, False),
         ("Front-end packages used only for building and testing", front_end, False),
     ):
-        parts: dict[str, list[str]] = {}
-        for one in found:
-            if one.part.shipped is shipped:
-                parts.setdefault(one.licence or "none stated", []).append(one.part.name)
+        names_by_licence: dict[str, list[str]] = {}
+        for package in packages:
+            if package.part.shipped is shipped:
+                names_by_licence.setdefault(package.licence or "none stated", []).append(package.part.name)
         yield from ("", f"## {heading}", "")
-        yield from (f"- **{licence}**: {', '.join(parts[licence])}" for licence in sorted(parts))
+        yield from (f"- **{licence}**: {', '.join(names_by_licence[licence])}" for licence in sorted(names_by_licence))
     yield from ("", "## Third-party data and fonts in the repository", "")
-    yield from (f"- **{licence}**: {what}" for licence, what in COPIED.items())
+    yield from (f"- **{licence}**: {description}" for licence, description in COPIED.items())
     reasons: dict[str, list[str]] = {}
     for licence, reason in DEVELOPMENT.items():
         reasons.setdefault(reason if licence in SHIPPED else f"{reason} (development only)", []).append(licence)
@@ -179,25 +180,25 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
 
 
 def _as_expression(name: str, stated: str) -> str:
-    read = READ_IN_THE_TEXT.get(canonicalize_name(name))
-    if read is not None:
-        return read
+    override = READ_IN_THE_TEXT.get(canonicalize_name(name))
+    if override is not None:
+        return override
     if stated in {"", "UNKNOWN"}:
         return ""
-    return " AND ".join(_CLASSIFIERS.get(one.strip(), one.strip()) for one in stated.split(";"))
+    return " AND ".join(_CLASSIFIERS.get(classifier.strip(), classifier.strip()) for classifier in stated.split(";"))
 
 
 def _installed() -> list[dict[str, str]]:
     command = [sys.executable, "-m", "piplicenses", "--format=json", "--with-system"]
-    written = subprocess.run(command, capture_output=True, check=True, text=True).stdout  # noqa: S603  # our own command
-    rows: list[dict[str, str]] = json.loads(written)
+    output = subprocess.run(command, capture_output=True, check=True, text=True).stdout  # noqa: S603  # our own command
+    rows: list[dict[str, str]] = json.loads(output)
     return rows
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Write the page, or check it; exit status 1 when a licence does not fit or the page is not that of the locks."""
+    """Write or check the page. Return 1 if a licence is not allowed or the page is out of date."""
     python, front_end = python_licences(), front_end_licences()
-    problems = [one.problem for one in (*python, *front_end) if one.problem]
+    problems = [package.problem for package in (*python, *front_end) if package.problem]
     text = page(python, front_end)
     if "--check" not in arguments:
         PAGE.write_text(text, "utf-8")
@@ -207,7 +208,7 @@ def main(arguments: Sequence[str]) -> int:
         )
     for problem in problems:
         sys.stderr.write(f"{problem}\n")
-    shipped = sum(one.part.shipped for one in (*python, *front_end))
+    shipped = sum(package.part.shipped for package in (*python, *front_end))
     sys.stdout.write(f"{len(python) + len(front_end)} parts, {shipped} of them shipped; {len(problems)} problems.\n")
     return 1 if problems else 0
 

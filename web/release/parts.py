@@ -1,4 +1,4 @@
-"""The parts this product is made of, read from the two locks: Python packages and packages of the front end."""
+"""Reads the product's dependencies from the Python and front-end lock files."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ _HASH = re.compile(r"--hash=sha256:([0-9a-f]{64})")
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One package at one version; `shipped` when an installation needs it, else it serves development only."""
+    """One locked package. `shipped` is true if installations need it, and false if only development does."""
 
     name: str
     version: str
     shipped: bool
     hashes: tuple[str, ...]
-    licence: str | None = None  # as its own lock states it; Python's lock states none
-    marker: str | None = None  # for which machines it is, as pip reads it; for all, unless given
+    licence: str | None = None  # from the lock file; the Python lock file has no licences
+    marker: str | None = None  # pip's environment marker; None means all platforms
 
 
 def python_parts() -> list[Part]:
@@ -57,7 +57,7 @@ def python_parts() -> list[Part]:
 
 
 def front_end_parts() -> list[Part]:
-    """Return the packages of the front end's lock, sorted by name; builds of a tool for one machine each stand once."""
+    """Return the packages of the front end's lock file by name, without optional platform-specific builds."""
     packages = json.loads(FRONT_END_LOCK.read_text("utf-8"))["packages"]
     return [
         Part(
@@ -73,23 +73,27 @@ def front_end_parts() -> list[Part]:
 
 
 def _needed_by_installations() -> set[str]:
-    """Follow what the product requires, with the driver of PostgreSQL and web push, through the installed packages."""
-    found: set[str] = set()
-    open_: list[tuple[str, tuple[str, ...]]] = [(PRODUCT, ("", *SHIPPED_EXTRAS))]
-    while open_:
-        name, extras = open_.pop()
-        for wanted in _requirements(name, extras):
-            key = canonicalize_name(wanted.name)
-            if key not in found or wanted.extras:
-                found.add(key)
-                open_.append((key, ("", *sorted(wanted.extras))))
-    return found
+    """Return the names of all direct and transitive requirements, including the PostgreSQL and web push extras."""
+    needed: set[str] = set()
+    pending: list[tuple[str, tuple[str, ...]]] = [(PRODUCT, ("", *SHIPPED_EXTRAS))]
+    while pending:
+        name, extras = pending.pop()
+        for requirement in _requirements(name, extras):
+            key = canonicalize_name(requirement.name)
+            if key not in needed or requirement.extras:
+                needed.add(key)
+                pending.append((key, ("", *sorted(requirement.extras))))
+    return needed
 
 
 def _requirements(name: str, extras: Iterable[str]) -> list[Requirement]:
-    if name == PRODUCT:  # what is installed of it may be older than its source
+    if name == PRODUCT:  # the installed metadata may be older than the source
         project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
         chosen = [project["optional-dependencies"][extra] for extra in extras if extra]
         return [Requirement(text) for text in chain(project["dependencies"], *chosen)]
-    stated = [Requirement(text) for text in metadata.requires(name) or ()]
-    return [one for one in stated if one.marker is None or any(one.marker.evaluate({"extra": e}) for e in extras)]
+    requirements = [Requirement(text) for text in metadata.requires(name) or ()]
+    return [
+        requirement
+        for requirement in requirements
+        if requirement.marker is None or any(requirement.marker.evaluate({"extra": extra}) for extra in extras)
+    ]

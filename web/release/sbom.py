@@ -1,4 +1,7 @@
-"""Write the list of all shipped parts, `python -m web.release.sbom FILE`: CycloneDX 1.6 with hashes and licences."""
+"""Writes the software bill of materials: `python -m web.release.sbom FILE`.
+
+The file lists all shipped packages with their hashes and licences, in CycloneDX 1.6 format.
+"""
 
 from __future__ import annotations
 
@@ -23,41 +26,43 @@ _licences = LicenseFactory()
 
 
 def parts_list(version: str) -> Bom:
-    """Return what an installation of this version is made of, as far as it is shipped or bundled."""
+    """Return the bill of materials with every package that this version ships or bundles."""
     bom = Bom()
     product = Component(name=PRODUCT, version=version, type=ComponentType.APPLICATION, bom_ref=PRODUCT)
     product.licenses.add(_licences.make_from_string("Apache-2.0"))
     bom.metadata.component = product
-    for kind, found in (("pypi", python_licences()), ("npm", front_end_licences())):
-        for one in found:
-            if one.part.shipped:
-                bom.components.add(_component(kind, one))
+    for ecosystem, packages in (("pypi", python_licences()), ("npm", front_end_licences())):
+        for package in packages:
+            if package.part.shipped:
+                bom.components.add(_component(ecosystem, package))
     bom.register_dependency(product, bom.components)
     return bom
 
 
 def write(version: str, path: Path) -> int:
-    """Write the list into a file; returns how many parts it has."""
+    """Write the bill of materials to a file, and return the number of packages in it."""
     bom = parts_list(version)
     path.write_text(JsonV1Dot6(bom).output_as_string(indent=2) + "\n", "utf-8")
     return len(bom.components)
 
 
-def _component(kind: str, one: Licensed) -> Component:
-    group, _, name = one.part.name.rpartition("/")
-    purl = PackageURL(kind, group or None, name, one.part.version)
-    component = Component(name=name, group=group or None, version=one.part.version, purl=purl, bom_ref=purl.to_string())
-    component.licenses.add(_licences.make_from_string(one.licence))
-    if kind == "npm":  # one archive a package; of Python's, the lock allows one for each kind of machine
-        for digest in one.part.hashes:
+def _component(ecosystem: str, package: Licensed) -> Component:
+    group, _, name = package.part.name.rpartition("/")
+    purl = PackageURL(ecosystem, group or None, name, package.part.version)
+    component = Component(
+        name=name, group=group or None, version=package.part.version, purl=purl, bom_ref=purl.to_string()
+    )
+    component.licenses.add(_licences.make_from_string(package.licence))
+    if ecosystem == "npm":  # an npm package has one archive, but a Python package can have one per platform
+        for digest in package.part.hashes:
             algorithm, _, encoded = digest.partition("-")
-            known = {"sha512": HashAlgorithm.SHA_512, "sha1": HashAlgorithm.SHA_1}[algorithm]
-            component.hashes.add(HashType(alg=known, content=base64.b64decode(encoded).hex()))
+            hash_algorithm = {"sha512": HashAlgorithm.SHA_512, "sha1": HashAlgorithm.SHA_1}[algorithm]
+            component.hashes.add(HashType(alg=hash_algorithm, content=base64.b64decode(encoded).hex()))
     return component
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Write the file and say so."""
+    """Write the file and print a summary."""
     from importlib import metadata
 
     path = Path(arguments[0] if arguments else _FILE)

@@ -1,6 +1,6 @@
-"""The locks by which the product is installed: what it needs, and what builds it; without the tools of developers.
+"""Generates the lock files for installing and building the product, without development tools.
 
-`python -m web.release.shipped` writes them anew from the lock of all parts; `make lock` calls it.
+`python -m web.release.shipped` derives them from the complete lock file. `make lock` runs it.
 """
 
 from __future__ import annotations
@@ -20,21 +20,21 @@ BUILD_LOCK: Final = ROOT / "constraints-build.txt"
 
 
 def locks() -> dict[Path, str]:
-    """Return the text of each lock, as pip reads it."""
-    parts = python_parts()
-    builds = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["build-system"]["requires"]
-    names = {canonicalize_name(Requirement(text).name) for text in builds}
+    """Return the text of each lock file in pip's format, by path."""
+    packages = python_parts()
+    build_requirements = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["build-system"]["requires"]
+    names = {canonicalize_name(Requirement(text).name) for text in build_requirements}
     return {
-        PRODUCT_LOCK: _lock(part for part in parts if part.shipped),
-        BUILD_LOCK: _lock(part for part in parts if canonicalize_name(part.name) in names),
+        PRODUCT_LOCK: _lock(package for package in packages if package.shipped),
+        BUILD_LOCK: _lock(package for package in packages if canonicalize_name(package.name) in names),
     }
 
 
-def _lock(parts: Iterable[Part]) -> str:
+def _lock(packages: Iterable[Part]) -> str:
     lines = ["# Made by `make lock` from constraints.txt."]
-    for part in parts:
-        hashes = (f"    --hash=sha256:{digest}" for digest in part.hashes)
-        pin = f"{part.name}=={part.version}" + (f" ; {part.marker}" if part.marker else "")
+    for package in packages:
+        hashes = (f"    --hash=sha256:{digest}" for digest in package.hashes)
+        pin = f"{package.name}=={package.version}" + (f" ; {package.marker}" if package.marker else "")
         lines.append(" \\\n".join((pin, *hashes)))
     return "\n".join(lines) + "\n"
 

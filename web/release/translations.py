@@ -1,4 +1,7 @@
-"""Translations: `python -m web.release.translations update` collects texts, `check` finds gaps, `compile` builds."""
+"""Maintains the translation catalogues: `python -m web.release.translations COMMAND`.
+
+`update` extracts the messages from the sources, `check` reports gaps, and `compile` builds the .mo files.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +51,7 @@ def compile_all() -> int:
 
 
 def check_all() -> int:
-    """Print what is missing, superfluous, empty or fuzzy; the exit status says whether anything is."""
+    """Print the missing, unused, empty and fuzzy translations. Return 1 if there are any."""
     problems = list(find_problems())
     for problem in problems:
         sys.stdout.write(f"{problem}\n")
@@ -56,7 +59,7 @@ def check_all() -> int:
 
 
 def update_all() -> int:
-    """Bring the catalogues to the texts of the sources; new ones are empty until someone translates them."""
+    """Update the catalogues from the sources. New messages stay empty until someone translates them."""
     collected = collect()
     for path in catalogue_files():
         catalogue = read_catalogue(path)
@@ -70,13 +73,13 @@ def update_all() -> int:
 
 def find_problems() -> Iterator[str]:
     """Yield each gap between the sources and the catalogues."""
-    wanted = {message.id for message in collect() if message.id}
+    source_ids = {message.id for message in collect() if message.id}
     for path in catalogue_files():
         catalogue = read_catalogue(path)
         present = {message.id: message for message in catalogue if message.id}
         name = path.relative_to(HERE)
-        yield from (f"{name}: missing: {_shown(key)}" for key in wanted - present.keys())
-        yield from (f"{name}: no longer used: {_shown(key)}" for key in present.keys() - wanted)
+        yield from (f"{name}: missing: {_shown(key)}" for key in source_ids - present.keys())
+        yield from (f"{name}: no longer used: {_shown(key)}" for key in present.keys() - source_ids)
         for key, message in present.items():
             strings = message.string if isinstance(message.string, (list, tuple)) else [message.string]
             if not all(strings):
@@ -87,25 +90,25 @@ def find_problems() -> Iterator[str]:
 
 
 def collect() -> Catalog:
-    """Return all texts of the sources."""
+    """Return a catalogue of all translatable messages in the sources."""
     catalogue = Catalog(project="Saanphaen", charset="utf-8")
     with MAPPING.open(encoding="utf-8") as file:
         methods, options = parse_mapping_cfg(file)  # type: ignore[no-untyped-call]  # Babel types it in part
-    found = extract_from_dir(str(HERE), methods, options, keywords=KEYWORDS, comment_tags=("Translators:",))
-    for _file, _line, message, comments, context in found:
+    extracted = extract_from_dir(str(HERE), methods, options, keywords=KEYWORDS, comment_tags=("Translators:",))
+    for _file, _line, message, comments, context in extracted:
         catalogue.add(message, None, auto_comments=comments, context=context)
     for message in in_f_strings(HERE):
         catalogue.add(message, None)
     for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # the pages translate their messages
         catalogue.add(rule.message, None)
         catalogue.add(rule.remedy, None)
-    for text in (*TEXTS, *REASONS):  # what the scripts of the editor show, and what parsers say
+    for text in (*TEXTS, *REASONS):  # the editor's labels and the parsers' error reasons
         catalogue.add(text, None)
     return catalogue
 
 
 def in_f_strings(folder: Path) -> Iterator[str | tuple[str, ...]]:
-    """Yield the texts that are translated inside of f-strings, into which Babel does not look on Python 3.11."""
+    """Yield the messages that are translated inside f-strings, which Babel does not extract on Python 3.11."""
     for path in sorted(folder.rglob("*.py")):
         source = path.read_text(encoding="utf-8")
         if "frontend" in path.relative_to(folder).parts or not _CALL_IN_BRACES.search(source):
@@ -113,13 +116,13 @@ def in_f_strings(folder: Path) -> Iterator[str | tuple[str, ...]]:
         strings = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.JoinedStr))
         for call in (node for string in strings for node in ast.walk(string) if isinstance(node, ast.Call)):
             if isinstance(call.func, ast.Name) and call.func.id in KEYWORDS:
-                given = call.args[: len(KEYWORDS[call.func.id] or (1,))]
-                if texts := tuple(str(one.value) for one in given if isinstance(one, ast.Constant)):
+                arguments = call.args[: len(KEYWORDS[call.func.id] or (1,))]
+                if texts := tuple(str(argument.value) for argument in arguments if isinstance(argument, ast.Constant)):
                     yield texts if len(texts) > 1 else texts[0]
 
 
 def catalogue_files() -> list[Path]:
-    """Return the catalogues we keep; English is in the sources."""
+    """Return the paths of the catalogues. English has none, because the sources are in English."""
     return sorted(TRANSLATIONS.glob("*/LC_MESSAGES/messages.po"))
 
 

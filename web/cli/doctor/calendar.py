@@ -17,7 +17,7 @@ _NOTICE: Final = dt.timedelta(days=60)
 
 
 def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[Finding]:
-    """Warn before the known holidays run out, and while those of an upgrade have not been imported."""
+    """Warn when the known holidays are about to run out, or when an upgrade has holidays not yet imported."""
     today = day_of(now)
     last_day = known_until(session, today)
     date = last_day.isoformat()

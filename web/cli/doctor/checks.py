@@ -1,4 +1,4 @@
-"""Looks at everything, one thing after the other; what goes wrong in looking is a finding, too."""
+"""Runs all checks of `saanphaen doctor` in order. A check that cannot run is reported as a failure."""
 
 from __future__ import annotations
 
@@ -51,37 +51,46 @@ _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
 
 
 def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[Finding]:
-    """Look over an installation, with the rights of the present account."""
-    own = settings.own_file
-    for found in _findings(settings, file):
-        yield found if own is None else replace(found, message=LazyString(_with_own_commands, found.message, own))
+    """Check an installation with the permissions of the current system account."""
+    own_file = settings.own_file
+    for finding in _findings(settings, file):
+        yield (
+            finding
+            if own_file is None
+            else replace(finding, message=LazyString(_with_own_commands, finding.message, own_file))
+        )
 
 
 def _with_own_commands(message: LazyString | str, own_file: Path) -> str:
-    """Let the commands that are advised name the settings: without, they would work on the machine's installation."""
-    return _COMMAND.sub(lambda _found: shlex.join(program_of(own_file)), str(message))
+    """Add the settings file to suggested commands, which would otherwise use the machine's default installation."""
+    return _COMMAND.sub(lambda _match: shlex.join(program_of(own_file)), str(message))
 
 
 def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding]:
-    hidden = unreadable_program()
-    if hidden is not None:  # nothing else could be looked at
-        told = {"account": own_account(), "file": str(hidden)}
-        yield failing("program", _l("The account %(account)s may not read %(file)s, a part of the program.", **told))
+    unreadable_path = unreadable_program()
+    if unreadable_path is not None:  # no other check can run
+        placeholders = {"account": own_account(), "file": str(unreadable_path)}
+        yield failing(
+            "program", _l("The account %(account)s may not read %(file)s, a part of the program.", **placeholders)
+        )
         return
-    of_database = list(database.look(settings))
-    yield from of_database
+    database_findings = list(database.look(settings))
+    yield from database_findings
     yield from providers.look(settings)
     yield from certificates()
     if file is not None:
         yield from nginx_logs()
-    looks = [partial(look, settings) for look in _MACHINE]
-    looks.append(partial(mail.mail, settings, knows_receivers=any(one.check == "told" for one in of_database)))
+    checks = [partial(check, settings) for check in _MACHINE]
+    checks.append(
+        partial(mail.mail, settings, knows_receivers=any(finding.check == "told" for finding in database_findings))
+    )
     if settings.line_token:
-        looks.append(partial(line.line, settings))
+        checks.append(partial(line.line, settings))
     if file is not None:
-        looks += [partial(machine.settings_file, file), partial(nightly_jobs.nightly, settings)]
-    for look in looks:
+        checks += [partial(machine.settings_file, file), partial(nightly_jobs.nightly, settings)]
+    for check in checks:
         try:
-            yield look()
+            yield check()
         except OSError as error:
-            yield failing(look.func.__name__, _l("This could not be checked."), kind=type(error).__name__)
+            # The name of each of these functions is also the name of its check.
+            yield failing(check.func.__name__, _l("This could not be checked."), kind=type(error).__name__)

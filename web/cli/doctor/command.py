@@ -1,4 +1,4 @@
-"""`saanphaen doctor`: what is wrong with this installation, and what to do."""
+"""`saanphaen doctor`: report an installation's problems and how to fix them."""
 
 from __future__ import annotations
 
@@ -62,27 +62,32 @@ def command(
     with acting_as(_chosen(account) if account else service):
         if not quiet:
             click.echo(f"Account: {own_account()}", err=True)
-        found = list(examine(settings, file))
+        findings = list(examine(settings, file))
         if by_mail or always:
             with speaking(language):
-                _send(settings, found, always=always)
-    status = worst(found)
+                _send(settings, findings, always=always)
+    status = worst(findings)
     with speaking(language):
-        told = [
-            {"check": one.check, "status": str(one.status), "message": str(one.message), "facts": dict(one.facts)}
-            for one in found
-            if not quiet or one.status != "good"
+        results = [
+            {
+                "check": finding.check,
+                "status": str(finding.status),
+                "message": str(finding.message),
+                "facts": dict(finding.facts),
+            }
+            for finding in findings
+            if not quiet or finding.status != "good"
         ]
     if as_json:
-        say_json({"status": str(status), "checks": told})
+        say_json({"status": str(status), "checks": results})
     else:
-        for line in told:
-            say(f"{_SIGNS[str(line['status'])]} {line['check']}: {line['message']}")
+        for result in results:
+            say(f"{_SIGNS[str(result['status'])]} {result['check']}: {result['message']}")
     ctx.exit(_STATUS[str(status)])
 
 
 def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None:
-    """Write to the administrators where something is wrong, or always; where no letter can leave, say why."""
+    """Email the administrators if there are problems or `always` is set. If that fails, print the reason."""
     from sqlalchemy.exc import SQLAlchemyError
 
     from engine import DatabaseUnavailable
@@ -91,19 +96,19 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     from web.core.outbound.smtp import MailUnavailable
     from web.core.text.notifications import DELIVERY_TROUBLES
 
-    wrong = [f"{_SIGNS[str(one.status)]} {one.message}" for one in found if one.status != "good"]
+    problems = [f"{_SIGNS[str(finding.status)]} {finding.message}" for finding in found if finding.status != "good"]
     if not settings.smtp_url:
         if always:
             click.echo("No letter has left: no mail server is set, see SAANPHAEN_SMTP_URL.", err=True)
         return
-    if not wrong and not always:
+    if not problems and not always:
         return
     try:
         receivers = read_receivers(settings)
         if not receivers:
             click.echo(f"No letter has left. {NOBODY_IS_TOLD}", err=True)
             return
-        refused = send_findings(settings, receivers, wrong)
+        refused = send_findings(settings, receivers, problems)
         for receiver, refusal in refused.items():
             click.echo(f"No letter has left for {receiver}: the mail server says {refusal.answer}.", err=True)
         if always:
@@ -111,11 +116,12 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     except (DatabaseUnavailable, SQLAlchemyError):
         click.echo("No letter has left: only the database knows the administrators.", err=True)
     except MailUnavailable as error:
-        why = DELIVERY_TROUBLES.get(error.reason, "") if error.answer else ""
-        click.echo(f"No letter has left: {error} {why}".rstrip(), err=True)
+        explanation = DELIVERY_TROUBLES.get(error.reason, "") if error.answer else ""
+        click.echo(f"No letter has left: {error} {explanation}".rstrip(), err=True)
 
 
 def _chosen(name: str) -> struct_passwd:
+    """Return the system account named by `--as`. Only root may choose another account than its own."""
     from web.core.config.system_user import account_named, own_account
 
     account = account_named(name)

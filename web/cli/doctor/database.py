@@ -55,7 +55,7 @@ from workflows.plans.content.models import ContentImage
 from workflows.plans.tracking.waiting_for import movers
 
 _FEW_SECONDS: Final = 120
-_SLOW: Final = 0.5  # seconds for an answer to nothing
+_SLOW: Final = 0.5  # for `SELECT 1`
 _WAITS: Final = dt.timedelta(minutes=2)
 _WAITS_LONG: Final = dt.timedelta(minutes=15)
 _MESSAGE_WAITS: Final = dt.timedelta(minutes=30)
@@ -65,13 +65,13 @@ _SKEW_HARMFUL: Final = dt.timedelta(minutes=1)
 
 
 def look(settings: Settings) -> Iterator[Finding]:
-    """Look at everything that the database tells; what cannot be asked is left out after the reason for it."""
-    patience = settings.database_patience.total_seconds()
+    """Run the database checks. If the database cannot be used, report why and skip the remaining checks."""
+    timeout = settings.database_patience.total_seconds()
     try:
-        if revision_at(settings.database_url, patience=patience) is None:
+        if revision_at(settings.database_url, patience=timeout) is None:
             yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
             return
-        database = open_database(settings.database_url, patience=patience)
+        database = open_database(settings.database_url, patience=timeout)
     except (DatabaseUnavailable, DBAPIError) as error:
         yield shut_out(settings, error)
         return
@@ -87,15 +87,19 @@ def look(settings: Settings) -> Iterator[Finding]:
 
 
 def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
-    answers = _answers(database)
-    yield answers
+    connection_finding = _answers(database)
+    yield connection_finding
     revision, head = None if has_only_engine_tables(database) else current_revision(database), head_revision()
     if revision != head:
-        told = {"found": revision or "-", "wanted": head}
-        words = _l("The database is at %(found)s, this version needs %(wanted)s: run `saanphaen db upgrade`.", **told)
+        placeholders = {"found": revision or "-", "wanted": head}
+        message = _l(
+            "The database is at %(found)s, this version needs %(wanted)s: run `saanphaen db upgrade`.", **placeholders
+        )
         if revision is not None and not knows_revision(revision):
-            words = _l("A later version of Saanphaen created the database (%(found)s): start that version.", **told)
-        yield failing("migrations", words, database=revision, product=head)
+            message = _l(
+                "A later version of Saanphaen created the database (%(found)s): start that version.", **placeholders
+            )
+        yield failing("migrations", message, database=revision, product=head)
         return
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)
     yield _clock(database)
@@ -103,7 +107,8 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
     engine = ProcessEngine.open(settings.database_url)
     try:
         with engine.reading() as read:
-            if answers.status is not Status.FAILING:  # where nothing can be written no worker tells of itself
+            # workers cannot record heartbeats in a read-only database
+            if connection_finding.status is not Status.FAILING:
                 yield _heartbeat(read.session, read.now, how=how_to_start_a_worker(settings))
             yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
             yield _stuck(read, settings)
@@ -141,40 +146,40 @@ def _search(database: Engine) -> Finding:
 
 def _answers(database: Engine) -> Finding:
     with database.connect() as connection:
-        begun = time.perf_counter()
+        started = time.perf_counter()
         connection.execute(text("SELECT 1"))
-        took = time.perf_counter() - begun
-        only_reads = is_read_only(connection)
-    facts = {"store": database.dialect.name, "seconds": round(took, 4)}
-    if only_reads:
-        words = _l(
+        elapsed = time.perf_counter() - started
+        read_only = is_read_only(connection)
+    facts = {"store": database.dialect.name, "seconds": round(elapsed, 4)}
+    if read_only:
+        message = _l(
             "The database can be read, but nobody can save anything: its server is a standby, or has "
             "default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or turn that setting off."
         )
-        return failing("database", words, cause="read_only", **facts)
-    if took > _SLOW:
+        return failing("database", message, cause="read_only", **facts)
+    if elapsed > _SLOW:
         return warning("database", _l("The database is responding slowly."), **facts)
     return good("database", _l("The database is responding."), **facts)
 
 
 def _clock(database: Engine) -> Finding:
-    """Compare with the clock of the database's machine, and with what was written last."""
+    """Compare this machine's clock with the database server's clock and with the latest heartbeat."""
     from engine import SystemClock
 
     with database.connect() as connection:
-        asked = SystemClock().now()
+        asked_at = SystemClock().now()
         if connection.dialect.name == "postgresql":
-            theirs: dt.datetime = connection.execute(text("SELECT clock_timestamp()")).scalar_one()
+            database_time: dt.datetime = connection.execute(text("SELECT clock_timestamp()")).scalar_one()
         else:
-            theirs = asked  # the same machine
-        answered = SystemClock().now()
+            database_time = asked_at  # the same machine
+        answered_at = SystemClock().now()
         latest = connection.execute(text("SELECT max(seen_at) FROM web_worker")).scalar()
-    skew = theirs - (asked + (answered - asked) / 2)
+    skew = database_time - (asked_at + (answered_at - asked_at) / 2)
     if isinstance(latest, str):
         latest = dt.datetime.fromisoformat(latest).replace(tzinfo=dt.UTC)
     seconds = round(abs(skew.total_seconds()), 1)
     facts = {"skew_seconds": round(skew.total_seconds(), 3)}
-    if latest is not None and latest - answered > _SKEW_HARMFUL:
+    if latest is not None and latest - answered_at > _SKEW_HARMFUL:
         return failing("clock", _l("The clock went back: a worker's last heartbeat is in the future."), **facts)
     if abs(skew) > _SKEW_HARMFUL:
         return failing("clock", _differs(seconds), **facts)
@@ -190,19 +195,19 @@ def _differs(seconds: float) -> LazyString:
 
 
 def _heartbeat(session: Session, now: dt.datetime, *, how: LazyString) -> Finding:
-    """Look for workers that live; a sign in the future is of before the clock was set back, and proves nothing."""
-    told = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
-    seen = session.scalars(told.limit(_MOST_WORKERS)).all()
-    if not seen:
+    """Check for running workers. Heartbeats in the future are ignored, because the clock was set back since."""
+    query = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
+    heartbeats = session.scalars(query.limit(_MOST_WORKERS)).all()
+    if not heartbeats:
         return failing(
             "worker", _l("No worker has sent a heartbeat, so scheduled jobs are not running. %(how)s", how=how)
         )
-    age = max(now - seen[0], dt.timedelta())
-    alive = sum(now - moment <= LATE_AFTER for moment in seen)
+    age = max(now - heartbeats[0], dt.timedelta())
+    alive = sum(now - moment <= LATE_AFTER for moment in heartbeats)
     facts = {"heartbeat_age_seconds": round(age.total_seconds()), "workers": alive}
     if age > LATE_AFTER:
-        words = _l("No worker has sent a heartbeat for %(time)s. %(how)s", time=_time_of(age), how=how)
-        return failing("worker", words, **facts)
+        message = _l("No worker has sent a heartbeat for %(time)s. %(how)s", time=_time_of(age), how=how)
+        return failing("worker", message, **facts)
     return good("worker", _l("Workers with a recent heartbeat: %(count)s.", count=alive), **facts)
 
 
@@ -214,95 +219,99 @@ def _time_of(age: dt.timedelta) -> LazyString:
 
 
 def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Finding:
-    late = now - earliest if earliest is not None else dt.timedelta()
-    facts = {"due": due, "oldest_due_seconds": max(0, round(late.total_seconds()))}
-    told = {"count": due, "minutes": max(0, int(late.total_seconds() // 60))}
-    sentence = _l("%(count)s jobs are due, the oldest for %(minutes)s minutes.", **told)
-    if late > _WAITS_LONG:
-        return failing("oldest_job", sentence, **facts)
-    if late > _WAITS:
-        return warning("oldest_job", sentence, **facts)
+    delay = now - earliest if earliest is not None else dt.timedelta()
+    facts = {"due": due, "oldest_due_seconds": max(0, round(delay.total_seconds()))}
+    placeholders = {"count": due, "minutes": max(0, int(delay.total_seconds() // 60))}
+    message = _l("%(count)s jobs are due, the oldest for %(minutes)s minutes.", **placeholders)
+    if delay > _WAITS_LONG:
+        return failing("oldest_job", message, **facts)
+    if delay > _WAITS:
+        return warning("oldest_job", message, **facts)
     return good("oldest_job", _l("No jobs are delayed."), **facts)
 
 
 def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
-    incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_unreported]
-    plans += [task.id for task in unsignable(read)]
-    tasks = len(unattended(read, demo=settings.demo, besides=plans))
-    facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
-    if count := incidents + len(plans):
+    incidents, blocked_task_ids = (
+        read.incidents.count(),
+        [pending_step.task_id for pending_step in movers(read, filled) if pending_step.is_unreported],
+    )
+    blocked_task_ids += [task.id for task in unsignable(read)]
+    unattended_count = len(unattended(read, demo=settings.demo, besides=blocked_task_ids))
+    facts = {"incidents": incidents, "plans": len(blocked_task_ids), "unattended": unattended_count}
+    if count := incidents + len(blocked_task_ids):
         return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Incidents”.", count=count), **facts)
-    if tasks:
-        words = _l(
-            "Every plan can continue. Tasks that have no assignee: %(count)s. See the page “Incidents”.", count=tasks
+    if unattended_count:
+        message = _l(
+            "Every plan can continue. Tasks that have no assignee: %(count)s. See the page “Incidents”.",
+            count=unattended_count,
         )
-        return warning("stuck", words, **facts)
+        return warning("stuck", message, **facts)
     return good("stuck", _l("There are no incidents."), **facts)
 
 
 def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Finding:
-    """Tell where one administrator does alone what usually takes two: somebody has decided that, so it is no fault."""
+    """Report whether two-person approval applies. Turning it off is deliberate, so this is never a warning."""
     has_two = len(administrators(session, now)) > 1
-    alone = sorted(lowered(session)) if has_two else []
+    single_person_actions = sorted(lowered(session)) if has_two else []
     if settings.single_administrator and has_two:
-        told = _l("Two-person approval is turned off by SAANPHAEN_SINGLE_ADMINISTRATOR.")
-    elif alone:
-        told = _l(
+        message = _l("Two-person approval is turned off by SAANPHAEN_SINGLE_ADMINISTRATOR.")
+    elif single_person_actions:
+        message = _l(
             "One administrator can act without the usual two-person approval: see the page “Repairs of running cases”."
         )
     elif has_two:
-        told = _l("Changes to rules or rights need two administrators.")
+        message = _l("Changes to rules or rights need two administrators.")
     else:
-        told = _l("There is one administrator, who does everything alone. Appoint a second one.")
-    return good("second_person", told, alone=", ".join(alone))
+        message = _l("There is one administrator, who does everything alone. Appoint a second one.")
+    return good("second_person", message, alone=", ".join(single_person_actions))
 
 
 def _who_is_told(session: Session, now: dt.datetime) -> Finding:
-    """Look whether a letter about what is wrong would reach anybody."""
+    """Check that at least one administrator would receive problem reports by email."""
     count = len(addresses_of_administrators(session, now))
     if not count:
         return warning("told", NOBODY_IS_TOLD, addresses=0)
-    words = _l("Administrators who receive problem reports by email: %(count)s.", count=count)
-    return good("told", words, addresses=count)
+    message = _l("Administrators who receive problem reports by email: %(count)s.", count=count)
+    return good("told", message, addresses=count)
 
 
 def _messages(session: Session, now: dt.datetime) -> Finding:
-    """Look whether what people are told also reaches them."""
+    """Check for notifications that are rejected, abandoned or delayed."""
     dead, since = count_dead(session), waiting_since(session, now)
-    waits = now - since if since is not None else dt.timedelta()
-    facts = {"dead_letters": dead, "oldest_waiting_seconds": round(waits.total_seconds())}
+    delay = now - since if since is not None else dt.timedelta()
+    facts = {"dead_letters": dead, "oldest_waiting_seconds": round(delay.total_seconds())}
     refused, trouble = refusals(session)
     if refused:
-        told = _l(
+        message = _l(
             "Rejected messages being retried: %(count)s. %(why)s",
             count=refused,
             why=LazyString(trouble_in_words, trouble),
         )
-        return warning("messages", told, refused=refused, **facts)
+        return warning("messages", message, refused=refused, **facts)
     if dead:
-        told = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=dead)
-        return warning("messages", told, **facts)
-    if waits > _MESSAGE_WAITS:
-        minutes = int(waits.total_seconds() // 60)
-        told = _l("The oldest message has been queued for %(minutes)s minutes.", minutes=minutes)
-        return warning("messages", told, **facts)
+        message = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=dead)
+        return warning("messages", message, **facts)
+    if delay > _MESSAGE_WAITS:
+        minutes = int(delay.total_seconds() // 60)
+        message = _l("The oldest message has been queued for %(minutes)s minutes.", minutes=minutes)
+        return warning("messages", message, **facts)
     return good("messages", _l("All messages have been delivered or were queued recently."), **facts)
 
 
 def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
-    latest, new = latest_anchor_at(session), is_anything_new(session)
+    latest, has_new_entries = latest_anchor_at(session), is_anything_new(session)
     age = now - latest if latest is not None else None
     waiting = undelivered(session, channels_of(settings))
     facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
-    if new and age is not None and age > 2 * settings.audit_interval:
-        told = _l(
+    if has_new_entries and age is not None and age > 2 * settings.audit_interval:
+        message = _l(
             "The last anchor of the audit trail was made %(minutes)s minutes ago: check the worker log.",
             minutes=int(age.total_seconds() // 60),
         )
-        return failing("anchors", told, **facts)
+        return failing("anchors", message, **facts)
     if waiting and age is not None and age > _WAITS_LONG:
-        told = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
-        return warning("anchors", told, **facts)
+        message = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
+        return warning("anchors", message, **facts)
     return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)
 
 
@@ -310,8 +319,8 @@ def chapter_images(session: Session, settings: Settings) -> Iterator[Finding]:
     """Count the images that cannot be read. An installation without images has no finding."""
     store = file_store(settings)
     hashes = session.scalars(select(ContentImage.sha256).where(ContentImage.uploaded_at.is_(None)).distinct()).all()
-    if missing := sum(not os.access(store.path_of(one), os.R_OK) for one in hashes):
-        words = _l("Missing images of chapters: %(count)s. Restore the files from a backup.", count=missing)
-        yield failing("images", words, missing=missing)
+    if missing := sum(not os.access(store.path_of(sha256), os.R_OK) for sha256 in hashes):
+        message = _l("Missing images of chapters: %(count)s. Restore the files from a backup.", count=missing)
+        yield failing("images", message, missing=missing)
     elif hashes:
         yield good("images", _l("All images of chapters are present."), missing=0)

@@ -1,4 +1,4 @@
-"""What the doctor finds: one sentence, how bad it is, and the figures behind it."""
+"""The results of the checks of `saanphaen doctor`, each with a status, a message and supporting figures."""
 
 from __future__ import annotations
 
@@ -10,39 +10,39 @@ from flask_babel import LazyString
 
 
 class Status(StrEnum):
-    """How bad a finding is."""
+    """The severity of a finding."""
 
     GOOD = "good"
-    WARNING = "warning"  # somebody should look, nobody is hindered yet
-    FAILING = "failing"  # people are hindered, or will be
+    WARNING = "warning"  # needs attention, but does not affect users yet
+    FAILING = "failing"  # affects users now or soon
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """One thing that was looked at."""
+    """The result of one check."""
 
-    check: str  # stable name
+    check: str  # the check's stable name
     status: Status
     message: LazyString | str
     facts: Mapping[str, object] = field(default_factory=dict)
 
 
 def good(check: str, message: LazyString | str, **facts: object) -> Finding:
-    """Return a finding that all is well."""
+    """Return the finding of a check that passed."""
     return Finding(check, Status.GOOD, message, facts)
 
 
 def warning(check: str, message: LazyString | str, **facts: object) -> Finding:
-    """Return a finding that somebody should look at."""
+    """Return a finding that needs attention."""
     return Finding(check, Status.WARNING, message, facts)
 
 
 def failing(check: str, message: LazyString | str, **facts: object) -> Finding:
-    """Return a finding that hinders people."""
+    """Return the finding of a check that failed."""
     return Finding(check, Status.FAILING, message, facts)
 
 
 def worst(findings: Sequence[Finding]) -> Status:
-    """Return the worst status of all."""
-    found = {finding.status for finding in findings}
-    return next((status for status in (Status.FAILING, Status.WARNING) if status in found), Status.GOOD)
+    """Return the most severe status among the findings."""
+    statuses = {finding.status for finding in findings}
+    return next((status for status in (Status.FAILING, Status.WARNING) if status in statuses), Status.GOOD)

@@ -19,21 +19,21 @@ def line(settings: Settings) -> Finding:
     try:
         quota = LineApi(settings).quota()
     except LineError as error:
-        words = _l("The LINE account could not be checked. %(why)s", why=DELIVERY_TROUBLES[error.reason])
+        message = _l("The LINE account could not be checked. %(why)s", why=DELIVERY_TROUBLES[error.reason])
         if error.reason == "no_access":
-            words = _l("LINE rejects the channel access token. Issue a new one and set SAANPHAEN_LINE_TOKEN.")
+            message = _l("LINE rejects the channel access token. Issue a new one and set SAANPHAEN_LINE_TOKEN.")
         report = warning if error.reason == "too_many" else failing
-        return report("line", words, reason=error.reason, kind=error.kind)
+        return report("line", message, reason=error.reason, kind=error.kind)
     facts = {"used": quota.used, "limit": quota.limit}
     if quota.limit is None:
         return good("line", _l("LINE accepts the token, and the account has no monthly limit."), **facts)
     if quota.is_exhausted:
         return failing("line", LINE_QUOTA_ADVICE, **facts)
     if quota.used >= quota.limit * _WARN_AT:
-        words = _l(
+        message = _l(
             "LINE's monthly quota is nearly used up: %(used)s of %(limit)s messages. You can raise it in LINE "
             "Official Account Manager.",
             **facts,
         )
-        return warning("line", words, **facts)
+        return warning("line", message, **facts)
     return good("line", _l("LINE accepts the token. Messages this month: %(used)s of %(limit)s.", **facts), **facts)

@@ -1,4 +1,4 @@
-"""Whether pages and workers have the settings that count by now: they read them when they begin."""
+"""Checks that the web server and workers, which read settings only at start-up, use the current ones."""
 
 from __future__ import annotations
 
@@ -13,27 +13,27 @@ from web.core.config.settings import Settings
 
 
 def settings_in_force(settings: Settings) -> Finding:
-    """Compare the settings with those of what runs on this machine."""
-    older = [one.process for one in running(settings) if not one.is_current]
-    if not older:
+    """Compare the current settings with the settings of the processes running on this machine."""
+    outdated_pids = [service.process for service in running(settings) if not service.is_current]
+    if not outdated_pids:
         return good("settings_in_force", _l("All running processes use the current settings."))
-    numbers = " ".join(map(str, older))
-    # Only the machine's installation has services of known names, and only where they were written.
+    pid_list = " ".join(map(str, outdated_pids))
+    # Service names are known only for the default installation, and only if its service files were written.
     if settings.own_file is not None or plan_of(DOCTOR, SystemClock().now(), own_file=None).state is State.MISSING:
-        words = _l(
+        message = _l(
             "The web server or workers still use old settings: stop them with `kill %(processes)s` and start them "
             "again.",
-            processes=numbers,
+            processes=pid_list,
         )
     elif SYSTEMD_RUNS.is_dir():
-        words = _l(
+        message = _l(
             "The web server or workers still use old settings. As root: `systemctl restart saanphaen-web "
             "'saanphaen-worker@*'`"
         )
     else:
-        words = _l(
+        message = _l(
             "The web server or workers still use old settings. As root: `kill %(processes)s`; cron starts them again "
             "within a minute.",
-            processes=numbers,
+            processes=pid_list,
         )
-    return warning("settings_in_force", words, processes=numbers)
+    return warning("settings_in_force", message, processes=pid_list)

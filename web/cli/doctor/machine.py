@@ -1,4 +1,4 @@
-"""What the doctor looks at on the machine: keys, data folder, disk, the built pages."""
+"""Checks the local machine: keys, settings file, data folder, backups, disk space and built front end."""
 
 from __future__ import annotations
 
@@ -28,16 +28,16 @@ from web.core.http.assets import AssetsMissing, manifest
 from web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
 
 _MEGABYTE: Final = 1_000_000
-_LITTLE: Final = 0.10  # of the disk
+_LITTLE: Final = 0.10
 _LITTLE_BYTES: Final = 2_000 * _MEGABYTE
 _ALMOST_NOTHING: Final = 200 * _MEGABYTE
-COPIED: Final = "copied-elsewhere"  # touched in the folder of the backups after each copy
+COPIED: Final = "copied-elsewhere"  # a file in the backup folder that each off-site copy touches
 _NIGHT_MISSED: Final = dt.timedelta(hours=30)
 _WEEK_MISSED: Final = dt.timedelta(days=7)
 
 
 def secret_key(settings: Settings) -> Finding:
-    """Look whether `serve` would start."""
+    """Check that the secret key is set, because `serve` does not start without it."""
     if len(settings.secret_key) < MIN_SECRET:
         return failing(
             "secret_key", _l("There is no secret key: the web server cannot start. `saanphaen secret` makes one.")
@@ -46,7 +46,7 @@ def secret_key(settings: Settings) -> Finding:
 
 
 def pages(settings: Settings) -> Finding:
-    """Look whether the front end was built."""
+    """Check that the front end has been built."""
     del settings
     try:
         manifest()
@@ -56,9 +56,9 @@ def pages(settings: Settings) -> Finding:
 
 
 def data_dir(settings: Settings) -> Finding:
-    """Look whether uploads can be stored: by storing one, or where none ever was, by the rights."""
+    """Check that uploads can be stored, with a test file or, if the folder does not exist yet, by permissions."""
     folder = settings.data_dir / "files"
-    told = {"folder": str(folder)}
+    placeholders = {"folder": str(folder)}
     try:
         if folder.exists():
             with tempfile.NamedTemporaryFile(dir=folder, prefix="incoming-") as file:
@@ -67,154 +67,166 @@ def data_dir(settings: Settings) -> Finding:
         elif not may(_existing(folder), os.W_OK | os.X_OK):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
-        told |= {"account": own_account(), "why": str(error.strerror)}
-        words = _l("The account %(account)s cannot store uploaded files in %(folder)s: %(why)s.", **told)
+        placeholders |= {"account": own_account(), "why": str(error.strerror)}
+        message = _l("The account %(account)s cannot store uploaded files in %(folder)s: %(why)s.", **placeholders)
         if command := mending(folder, own=True) or mending(settings.data_dir, own=True):
-            words = _l(
+            message = _l(
                 "The account %(account)s cannot store uploaded files in %(folder)s. As root: `%(command)s`",
                 command=command,
-                **told,
+                **placeholders,
             )
-        return failing("data_dir", words)
-    return good("data_dir", _l("Uploaded files can be stored in %(folder)s.", **told))
+        return failing("data_dir", message)
+    return good("data_dir", _l("Uploaded files can be stored in %(folder)s.", **placeholders))
 
 
 def settings_file(file: SettingsFile) -> Finding:
-    """Look whether only those may read the settings file who must: it holds keys and passwords."""
-    told = {"file": str(file.path)}
-    if found := denied("settings_file", file.path, own=True):
-        return found
+    """Check that the settings file, which contains keys and passwords, is readable but not world-readable."""
+    placeholders = {"file": str(file.path)}
+    if finding := denied("settings_file", file.path, own=True):
+        return finding
     if file.path.stat().st_mode & stat.S_IRWXO:
-        return failing("settings_file", _l("Others may read the keys in %(file)s: set its mode to 0600.", **told))
-    return good("settings_file", _l("The settings are in %(file)s.", **told))
+        return failing(
+            "settings_file", _l("Others may read the keys in %(file)s: set its mode to 0600.", **placeholders)
+        )
+    return good("settings_file", _l("The settings are in %(file)s.", **placeholders))
 
 
 def backups(settings: Settings) -> Finding:
-    """Look when the last good backup was made, by what really lies in the folder."""
+    """Check the age of the last good backup in the backup folder, and of its off-site copy."""
     folder = settings.backup_dir
     if is_for_workers_alone(settings.own_file):
         return good("backups", _l("This machine only runs workers. Another one makes the backups."))
     if folder is None:
-        words = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
-        return warning("backups", words)
-    found = denied("backups", folder, own=True) or _last_backup(folder)
-    return found if found.status is not Status.GOOD else _alone(settings, folder) or found
+        message = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
+        return warning("backups", message)
+    finding = denied("backups", folder, own=True) or _last_backup(folder)
+    return finding if finding.status is not Status.GOOD else _alone(settings, folder) or finding
 
 
 def _last_backup(folder: Path) -> Finding:
-    told = {"folder": str(folder)}
+    placeholders = {"folder": str(folder)}
     try:
-        good_ones = [one for one in kept_in(folder) if one.is_sound]
+        good_backups = [backup for backup in kept_in(folder) if backup.is_sound]
     except OSError as error:
-        words = _l("The backup folder %(folder)s cannot be read: %(why)s.", why=error.strerror, **told)
-        return failing("backups", words, good=0)
-    if not good_ones:
-        words = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **told)
-        return failing("backups", words, good=0)
-    age = SystemClock().now() - good_ones[0].made_at
-    facts = {"good": len(good_ones), "age_seconds": round(age.total_seconds())}
+        message = _l("The backup folder %(folder)s cannot be read: %(why)s.", why=error.strerror, **placeholders)
+        return failing("backups", message, good=0)
+    if not good_backups:
+        message = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **placeholders)
+        return failing("backups", message, good=0)
+    age = SystemClock().now() - good_backups[0].made_at
+    facts = {"good": len(good_backups), "age_seconds": round(age.total_seconds())}
     if age > _NIGHT_MISSED:
-        words = _l(
+        message = _l(
             "The last good backup in %(folder)s is %(hours)s hours old: check why the nightly backup is not running.",
             hours=int(age.total_seconds() // 3600),
-            **told,
+            **placeholders,
         )
-        return (failing if age > _WEEK_MISSED else warning)("backups", words, **facts)
-    return good("backups", _l("Good backups in %(folder)s: %(count)s.", count=len(good_ones), **told), **facts)
+        return (failing if age > _WEEK_MISSED else warning)("backups", message, **facts)
+    return good(
+        "backups", _l("Good backups in %(folder)s: %(count)s.", count=len(good_backups), **placeholders), **facts
+    )
 
 
 def _alone(settings: Settings, folder: Path) -> Finding | None:
-    """Tell of backups on the disk of the data of which no copy elsewhere was made lately, as its mark says."""
-    mark, told = folder / COPIED, {"folder": str(folder)}
+    """Warn if the backups are on the same disk as the data and no recent off-site copy is recorded."""
+    marker, placeholders = folder / COPIED, {"folder": str(folder)}
     if folder.stat().st_dev != _existing(settings.data_dir).stat().st_dev:
         return None
-    if not mark.exists():
-        words = _l(
+    if not marker.exists():
+        message = _l(
             "The backups in %(folder)s would be lost with this disk: no off-site copy is recorded. "
             "docs/administration/backups.md has the cron entry that makes one each morning.",
-            **told,
+            **placeholders,
         )
-        return warning("backups", words)
-    hours = (SystemClock().now().timestamp() - mark.stat().st_mtime) / 3600
+        return warning("backups", message)
+    hours = (SystemClock().now().timestamp() - marker.stat().st_mtime) / 3600
     if hours <= _NIGHT_MISSED.total_seconds() / 3600:
         return None
-    words = _l(
+    message = _l(
         "The backups in %(folder)s were last copied elsewhere %(hours)s hours ago: run the line in"
         " /etc/cron.d/saanphaen-elsewhere by hand and see what it says.",
         hours=int(hours),
-        **told,
+        **placeholders,
     )
-    return warning("backups", words)
+    return warning("backups", message)
 
 
 def disk(settings: Settings) -> Finding:
-    """Look at the room on the disks of the data folder and, with SQLite, of the database."""
-    places = {settings.data_dir}
+    """Check the free space on the disks of the data folder and of a SQLite database."""
+    folders = {settings.data_dir}
     file = sqlite_file(settings.database_url)
     if file is not None:
-        places.add(file.parent)
-    room = [(shutil.disk_usage(place), place) for place in map(_existing, places)]
-    usage, place = min(room, key=lambda one: one[0].free)
-    facts = {"free_bytes": usage.free, "total_bytes": usage.total, "folder": str(place)}
-    told = {"megabytes": f"{usage.free // _MEGABYTE:,}", "folder": str(place)}
+        folders.add(file.parent)
+    usages = [(shutil.disk_usage(folder), folder) for folder in map(_existing, folders)]
+    usage, folder = min(usages, key=lambda usage_and_folder: usage_and_folder[0].free)
+    facts = {"free_bytes": usage.free, "total_bytes": usage.total, "folder": str(folder)}
+    placeholders = {"megabytes": f"{usage.free // _MEGABYTE:,}", "folder": str(folder)}
     if usage.free < _ALMOST_NOTHING:
-        return failing("disk", _l("The disk of %(folder)s is full: %(megabytes)s MB are left.", **told), **facts)
+        return failing(
+            "disk", _l("The disk of %(folder)s is full: %(megabytes)s MB are left.", **placeholders), **facts
+        )
     if usage.free < min(_LITTLE * usage.total, _LITTLE_BYTES):
-        return warning("disk", _l("The disk of %(folder)s is filling up: %(megabytes)s MB are left.", **told), **facts)
-    return good("disk", _l("%(megabytes)s MB are free on the disk of %(folder)s.", **told), **facts)
+        return warning(
+            "disk", _l("The disk of %(folder)s is filling up: %(megabytes)s MB are left.", **placeholders), **facts
+        )
+    return good("disk", _l("%(megabytes)s MB are free on the disk of %(folder)s.", **placeholders), **facts)
 
 
 def push(settings: Settings) -> Finding:
-    """Look whether web push could be signed, where a key is set."""
+    """Check that web push messages can be signed, if a key is configured."""
     if settings.push_key is None:
         return good("push", _l("Web push is not set up."), configured=False)
-    if found := denied("push", settings.push_key, own=True):
-        return found
+    if finding := denied("push", settings.push_key, own=True):
+        return finding
     try:
         signer(settings.push_key)
     except PushNotInstalled:
-        words = _l(
+        message = _l(
             "Web push cannot be signed, because a part of the program is missing. As root: `%(python)s -m pip install"
             " pywebpush`; then restart the web server and worker.",
             python=sys.executable,
         )
-        return failing("push", words, configured=True)
+        return failing("push", message, configured=True)
     except PushNotReady:
-        words = _l(
+        message = _l(
             "%(file)s contains no key for web push. Make one: `openssl ecparam -name prime256v1 -genkey -noout -out "
             "%(file)s`.",
             file=settings.push_key,
         )
-        return failing("push", words, configured=True)
+        return failing("push", message, configured=True)
     if not settings.push_contact:
-        words = _l(
+        message = _l(
             "Web push has no contact, so that some services refuse it, Apple's among them: set SAANPHAEN_MAIL_FROM to"
             " an address that can be reached, or SAANPHAEN_SITE_URL to one with https://."
         )
-        return warning("push", words, configured=True)
+        return warning("push", message, configured=True)
     told = _l("Web push is ready. The contact given to push services is %(contact)s.", contact=settings.push_contact)
     return good("push", told, configured=True)
 
 
 def anchors_key(settings: Settings) -> Finding:
-    """Look whether the anchors' key can be used, and by nobody else."""
+    """Check that the audit signing key is usable and that no other account can read it."""
     if settings.audit_key is None:
         return warning(
             "anchors_key",
             _l("No key for the anchors of the audit trail is set: rewriting the whole history would go undetected."),
         )
-    if found := denied("anchors_key", settings.audit_key, own=True):
-        return found
-    told = {"file": str(settings.audit_key)}
+    if finding := denied("anchors_key", settings.audit_key, own=True):
+        return finding
+    placeholders = {"file": str(settings.audit_key)}
     try:
         key = SigningKey.read(settings.audit_key)
     except (OSError, InvalidArgument):
-        words = _l("The account %(account)s cannot read the anchors' key %(file)s.", account=own_account(), **told)
-        return failing("anchors_key", words)
+        message = _l(
+            "The account %(account)s cannot read the anchors' key %(file)s.", account=own_account(), **placeholders
+        )
+        return failing("anchors_key", message)
     if settings.audit_key.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
-        return failing("anchors_key", _l("Others may read the anchors' key %(file)s: set its mode to 0600.", **told))
+        return failing(
+            "anchors_key", _l("Others may read the anchors' key %(file)s: set its mode to 0600.", **placeholders)
+        )
     return good("anchors_key", _l("The anchors' key can be used."), key=key.id)
 
 
 def _existing(path: Path) -> Path:
-    return next(place for place in (path.absolute(), *path.absolute().parents) if place.exists())
+    return next(folder for folder in (path.absolute(), *path.absolute().parents) if folder.exists())

@@ -40,7 +40,7 @@ def nginx_logs() -> Iterator[Finding]:
 
 
 def _directives(path: Path) -> str:
-    """Return a file without its comments, or nothing if it cannot be read."""
+    """Return a file's text without comments, or an empty string if the file cannot be read."""
     try:
         return re.sub(r"(?<![^\s;])#.*", "", path.read_text(encoding="utf-8", errors="replace")).strip()
     except OSError:
@@ -48,7 +48,7 @@ def _directives(path: Path) -> str:
 
 
 def _logs_visitors(site: str) -> bool:
-    """A site without log directives inherits those of nginx, which log in full."""
+    """Return whether a site logs visitors. A site without log directives inherits nginx's full logging."""
     access = re.findall(r"\baccess_log\s+([^;]+)", site)
-    is_anonymous = bool(access) and all(re.match(r"off\s*$|\S+\s+saanphaen\b", one) for one in access)
+    is_anonymous = bool(access) and all(re.match(r"off\s*$|\S+\s+saanphaen\b", directive) for directive in access)
     return not is_anonymous or set(re.findall(r"\berror_log\s+([^\s;]+)", site)) != {"/dev/null"}

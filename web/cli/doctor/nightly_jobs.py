@@ -1,4 +1,4 @@
-"""Whether the nightly backup and the morning's look will take place: the jobs are there, and their clock runs."""
+"""Checks that the nightly backup and the morning health check are scheduled, and that the scheduler runs."""
 
 from __future__ import annotations
 
@@ -13,31 +13,31 @@ from web.core.text.formatting import date_time
 
 
 def nightly(settings: Settings) -> Finding:
-    """Look when the next backup is made, and whether somebody would hear of it if none is."""
+    """Report the time of the next backup, or warn if the backup or the health check will not run."""
     now = SystemClock().now()
     backup = next_backup(settings.backup_dir, now, own_file=settings.own_file)
-    look = plan_of(DOCTOR, now, own_file=settings.own_file)
-    for plan in (backup, look):
-        if plan is not None and plan.state is State.STOPPED:
-            words = _l(
+    health_check = plan_of(DOCTOR, now, own_file=settings.own_file)
+    for schedule in (backup, health_check):
+        if schedule is not None and schedule.state is State.STOPPED:
+            message = _l(
                 "cron is not running: there will be no backup tonight and no morning report, and the web server and "
                 "worker will not be restarted. As root: `%(command)s`",
-                command=plan.mended_by,
+                command=schedule.mended_by,
             )
-            return warning("nightly", words, state=str(plan.state))
+            return warning("nightly", message, state=str(schedule.state))
     if backup is not None and backup.state is State.MISSING:
-        words = _l(
+        message = _l(
             "There will be no backup tonight: nothing on this machine starts it. As root: `%(command)s`",
             command=backup.mended_by,
         )
-        return warning("nightly", words, state=str(backup.state))
-    if look.state is State.MISSING:
-        words = _l(
+        return warning("nightly", message, state=str(backup.state))
+    if health_check.state is State.MISSING:
+        message = _l(
             "Problems will go unreported because the morning health check is not scheduled. As root: `%(command)s`",
-            command=look.mended_by,
+            command=health_check.mended_by,
         )
-        return warning("nightly", words, state=str(look.state))
+        return warning("nightly", message, state=str(health_check.state))
     if backup is None or backup.next_at is None:
         return good("nightly", _l("This machine's daily jobs are scheduled."))
-    words = _l("Next backup: %(when)s", when=LazyString(date_time, backup.next_at))
-    return good("nightly", words, next_backup=backup.next_at.isoformat())
+    message = _l("Next backup: %(when)s", when=LazyString(date_time, backup.next_at))
+    return good("nightly", message, next_backup=backup.next_at.isoformat())

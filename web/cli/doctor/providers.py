@@ -1,4 +1,4 @@
-"""What the doctor asks the providers of accounts: do they answer, and are they whom the settings name."""
+"""Checks that the identity providers respond and match their settings."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from web.organization.accounts.models import Account
 
 
 def look(settings: Settings) -> Iterator[Finding]:
-    """Read what each provider says of itself (its discovery document)."""
+    """Check each provider's secret file and discovery document."""
     if not settings.sign_in_providers:
         yield good("providers", _l("No identity provider is set: people sign in with passwords."), configured=False)
     for file in {provider.file for provider in settings.sign_in_providers if provider.file is not None}:
-        if found := denied("providers", file) or shown_to_others("providers", file, mode=0o640):
-            yield found
+        if finding := denied("providers", file) or shown_to_others("providers", file, mode=0o640):
+            yield finding
     for provider in settings.sign_in_providers:
         yield _look(settings, provider)
 
@@ -34,54 +34,60 @@ def single_sign_on(session: Session, settings: Settings) -> Iterator[Finding]:
     """Report claims that a provider may omit, and links that are not hashed or cannot be used."""
     for provider in settings.sign_in_providers:
         if not auth_time.is_required(session, provider):
-            words = _l(
+            message = _l(
                 "%(name)s may confirm an identity without proof of a new sign-in. Have it send `auth_time`, then set"
                 " `require_auth_time = true`.",
                 name=provider.name,
             )
-            yield warning("provider_auth_time", words, provider=provider.key)
+            yield warning("provider_auth_time", message, provider=provider.key)
         if urlsplit(provider.issuer).hostname == "login.microsoftonline.com" and isinstance(
             provider.second_factor, tuple
         ):
-            words = _l(
+            message = _l(
                 "%(name)s reports its second factor only if the app registration has the optional claim `amr`."
                 " Without it, the second factor is checked here.",
                 name=provider.name,
             )
-            yield good("provider_amr", words, provider=provider.key)
+            yield good("provider_amr", message, provider=provider.key)
     if count := len(subject_hashes.unprotected_links(session)):
-        words = _l("Some linked accounts hold a citizen number. Run `saanphaen db upgrade` with the secret key set.")
-        yield warning("account_links", words, count=count)
+        message = _l("Some linked accounts hold a citizen number. Run `saanphaen db upgrade` with the secret key set.")
+        yield warning("account_links", message, count=count)
     if count := subject_hashes.count_unusable_links(session, replace(settings, previous_key="")):
-        words = _l(
+        message = _l(
             "Some linked accounts depend on an earlier key. Set it as SAANPHAEN_PREVIOUS_KEY and run"
             " `saanphaen db upgrade`. If it is lost, invite these users again."
         )
-        yield failing("account_links", words, count=count)
+        yield failing("account_links", message, count=count)
 
 
 def emergency_account(session: Session, settings: Settings) -> Finding:
-    """Look whether somebody could still sign in while no provider answers."""
+    """Check that the emergency account can sign in when no provider responds."""
     account = session.scalars(select(Account).where(Account.login == settings.emergency_account)).one_or_none()
-    told = {"name": settings.emergency_account}
+    placeholders = {"name": settings.emergency_account}
     if account is None or account.disabled_at is not None or not account.password_hash:
-        words = _l("The emergency account %(name)s has no password or does not exist: `saanphaen users` helps.", **told)
-        return failing("emergency_account", words)
-    return good("emergency_account", _l("The emergency account %(name)s has a password.", **told))
+        message = _l(
+            "The emergency account %(name)s has no password or does not exist: `saanphaen users` helps.", **placeholders
+        )
+        return failing("emergency_account", message)
+    return good("emergency_account", _l("The emergency account %(name)s has a password.", **placeholders))
 
 
 def _look(settings: Settings, provider: Provider) -> Finding:
-    back = settings.site_url + PATH_BACK + provider.key
-    told = {"name": provider.name, "issuer": provider.issuer}
+    redirect_url = settings.site_url + PATH_BACK + provider.key
+    placeholders = {"name": provider.name, "issuer": provider.issuer}
     try:
-        said = described(provider)
+        discovery = described(provider)
     except ProviderSilent as error:
-        words = _l("%(name)s is not responding: %(issuer)s/.well-known/openid-configuration cannot be read.", **told)
-        return failing("providers", words, provider=provider.key, kind=str(error))
-    if said.get("issuer") != provider.issuer:
-        words = _l(
-            "%(name)s reports its issuer as %(said)s: use that value in the settings.", said=said.get("issuer"), **told
+        message = _l(
+            "%(name)s is not responding: %(issuer)s/.well-known/openid-configuration cannot be read.", **placeholders
         )
-        return failing("providers", words, provider=provider.key)
-    words = _l("%(name)s is responding. Its redirect URL must be %(back)s.", back=back, **told)
-    return good("providers", words, provider=provider.key, back=back)
+        return failing("providers", message, provider=provider.key, kind=str(error))
+    if discovery.get("issuer") != provider.issuer:
+        message = _l(
+            "%(name)s reports its issuer as %(said)s: use that value in the settings.",
+            said=discovery.get("issuer"),
+            **placeholders,
+        )
+        return failing("providers", message, provider=provider.key)
+    message = _l("%(name)s is responding. Its redirect URL must be %(back)s.", back=redirect_url, **placeholders)
+    return good("providers", message, provider=provider.key, back=redirect_url)

@@ -1,4 +1,4 @@
-"""Tells the administrators by mail what the doctor has found, so that somebody hears of it."""
+"""Emails the findings of `saanphaen doctor` to the administrators."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from workflows.organization.roles import ADMIN
 
 
 def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]:
-    """Return where administrators who may sign in get mail."""
+    """Return the email addresses of the administrators whose accounts are enabled."""
     query = (
         select(Person.email)
         .join(Account, Account.person_id == Person.id)
@@ -34,10 +34,10 @@ def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]
 
 
 def read_receivers(settings: Settings) -> list[str]:
-    """Ask the database who gets the doctor's letters.
+    """Read the recipients of problem reports from the database.
 
     Raises:
-        DatabaseUnavailable: It does not answer.
+        DatabaseUnavailable: The database does not respond.
     """
     engine = ProcessEngine.open(settings.database_url)
     try:
@@ -48,19 +48,19 @@ def read_receivers(settings: Settings) -> list[str]:
 
 
 def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[str]) -> Mapping[str, MailRefused]:
-    """Send what is wrong, a line each; without any it is a letter that tries the way. Returns for whom it was refused.
+    """Email the problems, or a test message if there are none. Return the rejections by recipient.
 
     Raises:
-        MailUnavailable: The mail server does not take it.
+        MailUnavailable: The mail server does not accept the email.
     """
     machine = socket.gethostname()
-    count = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(lines))
-    about = _("`saanphaen doctor` has found this on the machine %(machine)s:", machine=machine)
+    subject = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(lines))
+    introduction = _("`saanphaen doctor` has found this on the machine %(machine)s:", machine=machine)
     if not lines:
-        count = _("Saanphaen: test email")
-        about = _(
+        subject = _("Saanphaen: test email")
+        introduction = _(
             "Email from the machine %(machine)s is working. Its problem reports will be sent to this address.",
             machine=machine,
         )
-    text = "\n\n".join([about, *lines, settings.site_url]).rstrip() + "\n"
-    return send(settings.mail_server, sender=settings.mail_from, receivers=receivers, subject=count, text=text)
+    text = "\n\n".join([introduction, *lines, settings.site_url]).rstrip() + "\n"
+    return send(settings.mail_server, sender=settings.mail_from, receivers=receivers, subject=subject, text=text)

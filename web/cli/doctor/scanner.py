@@ -1,4 +1,4 @@
-"""What the doctor finds of the virus scanner: whether it answers, and whether it looks through all that is accepted."""
+"""Checks that the virus scanner responds and fully scans every file size that uploads allow."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from workflows.core.files.virus_scan import ClamAv
 from workflows.core.files.virus_scan_check import Verdict, try_depth, try_size
 
 _MEGABYTE = 1024 * 1024
-_SMALL = 1024  # bytes: whoever finds nothing in so few knows nothing of what is to be found
+_SMALL = 1024  # a scanner that misses the test signature at this size lacks virus definitions
 
 
 def virus_scanner(settings: Settings) -> Finding:
-    """Ask for a sign of life, then send files with something to find, just below the limit and above it."""
+    """Ping the scanner, then send it files with a test signature at the size limit and just above it."""
     if not settings.virus_scanner:
         return good(
             "virus_scanner", _l("No virus scanner is set: files get only the built-in checks."), configured=False
@@ -32,29 +32,29 @@ def virus_scanner(settings: Settings) -> Finding:
 def _try_out(scanner: ClamAv, settings: Settings) -> Finding:
     limit = settings.largest_file
     if try_size(scanner, _SMALL) is Verdict.PASSED:
-        words = _l(
+        message = _l(
             "The virus scanner does not detect the standard test file: its virus definitions are missing or old. Run "
             "`freshclam`, then `systemctl restart clamav-daemon`."
         )
-        return failing("virus_scanner", words, configured=True, limit=limit)
+        return failing("virus_scanner", message, configured=True, limit=limit)
     below, above, deep = try_size(scanner, limit), try_size(scanner, limit + 1), try_depth(scanner)
     facts = {"configured": True, "limit": limit, "below": str(below), "above": str(above), "deep": str(deep)}
-    told = {"size": f"{limit / _MEGABYTE:,.1f}".removesuffix(".0")}
+    placeholders = {"size": f"{limit / _MEGABYTE:,.1f}".removesuffix(".0")}
     if below is not Verdict.FOUND:
-        words = _l(
+        message = _l(
             "The virus scanner does not scan files of %(size)s MB: raise MaxFileSize, MaxScanSize and StreamMaxLength"
             " in clamd.conf, or lower SAANPHAEN_VIRUS_SCANNER_LIMIT.",
-            **told,
+            **placeholders,
         )
-        return failing("virus_scanner", words, **facts)
+        return failing("virus_scanner", message, **facts)
     if deep is Verdict.PASSED:
-        words = _l("The virus scanner passes files it has not scanned: set “AlertExceedsMax yes” in clamd.conf.")
-        return warning("virus_scanner", words, **facts)
+        message = _l("The virus scanner passes files it has not scanned: set “AlertExceedsMax yes” in clamd.conf.")
+        return warning("virus_scanner", message, **facts)
     if above is Verdict.FOUND and limit == settings.virus_scanner_limit:
-        words = _l(
+        message = _l(
             "The virus scanner scans files of %(size)s MB, and larger ones: SAANPHAEN_VIRUS_SCANNER_LIMIT may be "
             "raised.",
-            **told,
+            **placeholders,
         )
-        return good("virus_scanner", words, **facts)
-    return good("virus_scanner", _l("The virus scanner scans files of up to %(size)s MB.", **told), **facts)
+        return good("virus_scanner", message, **facts)
+    return good("virus_scanner", _l("The virus scanner scans files of up to %(size)s MB.", **placeholders), **facts)

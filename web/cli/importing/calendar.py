@@ -1,4 +1,4 @@
-"""`saanphaen calendar`: the days off by which due dates are counted; open due dates follow every change."""
+"""`saanphaen calendar`: manage holidays. Every change recalculates the open due dates."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ if TYPE_CHECKING:
 class _Year(click.IntRange):
     @override
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        """Read a year; 69 and 2026 are 2569."""
+        """Convert a year to the Buddhist Era. For example, 69 and 2026 both become 2569."""
         from workflows.core.thai import whole_year
 
         year = whole_year(click.INT.convert(value, param, ctx))
         return super().convert(to_buddhist_year(year) if to_buddhist_year(year) in _YEARS else year, param, ctx)
 
 
-_YEARS: Final = range(2500, 2700)  # of the Buddhist era: one of the common era is none of them
+_YEARS: Final = range(2500, 2700)  # Buddhist Era; no current Common Era year is in this range
 _YEAR: Final = _Year(_YEARS[0], _YEARS[-1])
 _NUMBER: Final = click.IntRange(1, 2**63 - 1)
 _KINDS: Final = ("annual", "substitution", "special", "regional")
@@ -57,16 +57,23 @@ def command() -> None:
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
     """List the holidays of a year."""
-    found = _read_year(year, area, fiscal=fiscal)
+    holidays = _read_year(year, area, fiscal=fiscal)
     if as_json:
-        say_json([_as_json(holiday) for holiday in found])
+        say_json([_as_json(holiday) for holiday in holidays])
         return
-    heads = ("number", "date", "name", "kind", "area", "source")
+    headings = ("number", "date", "name", "kind", "area", "source")
     rows = [
-        (day.id, "not announced yet" if day.until else day.date, day.name, day.kind, day.area, day.source or "")
-        for day in found
+        (
+            holiday.id,
+            "not announced yet" if holiday.until else holiday.date,
+            holiday.name,
+            holiday.kind,
+            holiday.area,
+            holiday.source or "",
+        )
+        for holiday in holidays
     ]
-    table("", heads, rows)
+    table("", headings, rows)
 
 
 @command.command()
@@ -157,32 +164,37 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     with speaking("en"), opened() as engine, engine.reading() as read:
         cells = open_holidays(load_file(file))
         parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
-    listed = load_holidays(parsed.content)
-    for notice in file_notices(listed.findings):
+    holiday_list = load_holidays(parsed.content)
+    for notice in file_notices(holiday_list.findings):
         click.echo(notice, err=True)
     known = _known()
-    new, unread = [], 0
-    for line in listed.lines:
-        day, at = line.holiday, f"{line.sheet}, line {line.number}".lstrip(", ")
-        if day is None or line.trouble is not None:
-            unread += line.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}
-            say(f"{at}: {str(line.trouble).replace('_', ' ')}: {line.text}")
-        elif (day.date, day.area, day.name) in known:
-            say(f"{at}: known already: {day.date} {day.name}")
+    new_holidays, unreadable_count = [], 0
+    for row in holiday_list.lines:
+        holiday, location = row.holiday, f"{row.sheet}, line {row.number}".lstrip(", ")
+        if holiday is None or row.trouble is not None:
+            unreadable_count += row.trouble not in {
+                Trouble.WORKED,
+                Trouble.REPEATED,
+                Trouble.CANCELLED,
+                Trouble.SOME_HOURS,
+            }
+            say(f"{location}: {str(row.trouble).replace('_', ' ')}: {row.text}")
+        elif (holiday.date, holiday.area, holiday.name) in known:
+            say(f"{location}: known already: {holiday.date} {holiday.name}")
         else:
-            say(f"{at}: {day.date} {day.name} ({day.area})")
-            new.append(day)
+            say(f"{location}: {holiday.date} {holiday.name} ({holiday.area})")
+            new_holidays.append(holiday)
 
     def record(uow: UnitOfWork, revision: int) -> None:
         stored = begin_import(uow, ImportKind.HOLIDAYS, "", file, parsed)
-        close_import(stored, new, revision, uow.now)
+        close_import(stored, new_holidays, revision, uow.now)
         uow.session.add(stored)
 
-    if new:
-        _change(Change(add=new), note, dry_run=dry_run, record=record)
+    if new_holidays:
+        _change(Change(add=new_holidays), note, dry_run=dry_run, record=record)
     else:
         say("Nothing new.")
-    ctx.exit(1 if unread else 0)
+    ctx.exit(1 if unreadable_count else 0)
 
 
 @command.command()
@@ -198,17 +210,17 @@ def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
     from engine import SystemClock
     from workflows.deadlines.holidays.exports import as_csv, as_icalendar
 
-    found = _read_year(year, area, fiscal=fiscal)
+    holidays = _read_year(year, area, fiscal=fiscal)
     is_calendar = file.suffix.lower() == ".ics"
     name = f"วันหยุดราชการ {year}"
-    file.write_bytes(as_icalendar(found, name=name, now=SystemClock().now()) if is_calendar else as_csv(found))
-    say(f"{sum(day.until is None for day in found)} days off in {file}")
+    file.write_bytes(as_icalendar(holidays, name=name, now=SystemClock().now()) if is_calendar else as_csv(holidays))
+    say(f"{sum(holiday.until is None for holiday in holidays)} days off in {file}")
 
 
 def _change(
     change: Change, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
 ) -> None:
-    """Change the calendar and let open due dates follow; or only tell what would move."""
+    """Change the calendar and recalculate the open due dates. A dry run only prints the dates that would move."""
     from web.cli.context import opened
     from workflows.core.calendar import day_of
     from workflows.deadlines.recalculation import announce, preview
@@ -217,32 +229,33 @@ def _change(
     with opened() as engine:
         if dry_run:
             with engine.reading() as read:
-                seen = preview(read.session, change, areas_of=areas_of, now=read.now)
-            for clock in seen.moved:
-                say(f"{clock.unit} {clock.name}: {day_of(clock.old_due)} -> {day_of(clock.due)}")
-            say(f"{len(seen.moved)} of {seen.looked_at} open due dates would move; nothing was changed.")
+                impact = preview(read.session, change, areas_of=areas_of, now=read.now)
+            for deadline in impact.moved:
+                say(f"{deadline.unit} {deadline.name}: {day_of(deadline.old_due)} -> {day_of(deadline.due)}")
+            say(f"{len(impact.moved)} of {impact.looked_at} open due dates would move; nothing was changed.")
             return
         with engine.unit_of_work() as uow:
-            recount = announce(uow, change, note=note)
-            revision, total = recount.revision_id, recount.total
+            recalculation = announce(uow, change, note=note)
+            revision, total = recalculation.revision_id, recalculation.total
             if record is not None:
                 record(uow, revision)
         say(f"{_move(engine, revision, total)} of {total} open due dates moved.")
 
 
 def _move(engine: ProcessEngine, revision: int, total: int) -> int:
+    """Run the recalculation job to its end, and return the number of due dates that moved."""
     from workflows.deadlines.recalculation.queries import find_recount
     from workflows.install import recounting
 
-    duty = recounting()
-    with progress("Counting due dates") as tell:
+    scheduled_job = recounting()
+    with progress("Counting due dates") as report_progress:
         while True:
             with engine.unit_of_work() as uow:
-                done = duty.run(uow)
-                recount = find_recount(uow.session, revision)
-                seen, moved = (recount.seen, recount.moved) if recount else (0, 0)
-            tell(seen, total)
-            if not done:
+                processed_count = scheduled_job.run(uow)
+                recalculation = find_recount(uow.session, revision)
+                checked, moved = (recalculation.seen, recalculation.moved) if recalculation else (0, 0)
+            report_progress(checked, total)
+            if not processed_count:
                 return moved
 
 
@@ -252,7 +265,9 @@ def _known() -> set[tuple[dt.date, str, str]]:
     from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
 
     with opened() as engine, engine.reading() as read:
-        return {(day.date, day.area, day.name) for day in holidays_of(read.session, FIRST_DAY, LAST_DAY)}
+        return {
+            (holiday.date, holiday.area, holiday.name) for holiday in holidays_of(read.session, FIRST_DAY, LAST_DAY)
+        }
 
 
 def _read_year(year: int, area: str, *, fiscal: bool) -> list[HeldHoliday]:

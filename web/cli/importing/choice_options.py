@@ -58,8 +58,8 @@ def answer_option(choice: Choice, value: str) -> str:
     context = click.get_current_context(silent=True)
     if context is not None and choice.subject == "measure" and "measure" in context.params:
         return f"--measure {shlex.quote(value)}"
-    has_own = context is not None and f"{_PREFIX}{choice.aspect}" in context.params
-    if not has_own or choice.aspect == "sheet":
+    has_dedicated_option = context is not None and f"{_PREFIX}{choice.aspect}" in context.params
+    if not has_dedicated_option or choice.aspect == "sheet":
         return f"--choose {shlex.quote(f'{choice.key}={value}')}"
     text = f"{choice.subject}={value}" if choice.subject else value
     return f"{_flag(choice.aspect)} {shlex.quote(text if choice.sheet is None else f'{text}@{choice.sheet}')}"
@@ -110,8 +110,8 @@ def _choices(name: str, text: str) -> Iterator[tuple[str, str]]:
     elif name == "sheet":
         yield from (("sheet", "skip"), (f"sheet@{text}", "read"))
     else:
-        setting, at, sheet = text.partition("@")
+        setting, at_sign, sheet = text.partition("@")
         subject, _equals, value = setting.rpartition("=")
         if name in ("column", "row") and not subject:
             raise click.BadParameter(f"Expected {_OPTIONS[name][0]}, but got '{text}'. [invalid_choice]")
-        yield f"{name}{':' if subject else ''}{subject}{at}{sheet}", value
+        yield f"{name}{':' if subject else ''}{subject}{at_sign}{sheet}", value

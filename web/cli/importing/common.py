@@ -1,4 +1,4 @@
-"""What the `import` commands share: reading a file with the given choices, and recording the import."""
+"""Shared helpers of the `import` commands, which read a file with the user's choices and record the import."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from workflows.imports.store import Parsed, new_import
 
 @contextmanager
 def refusing(file: Path) -> Iterator[None]:
-    """Turn the refusal of a file into the command's error."""
+    """Convert `FileUnreadable` into a command-line error that explains the problem."""
     try:
         yield
     except FileUnreadable as error:

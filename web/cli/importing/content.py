@@ -1,4 +1,4 @@
-"""`saanphaen content`: what stands inside a plan: take lists and text in, show it, write it out."""
+"""`saanphaen content`: import, show, compare and export the content of plans."""
 
 from __future__ import annotations
 
@@ -27,10 +27,11 @@ def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) ->
 
 
 def _side(context: click.Context, parameter: click.Parameter, text: str) -> tuple[str, int | None]:
-    key, sign, number = _plan_key(context, parameter, text).partition("@")
-    if sign and not re.fullmatch("[1-9][0-9]{0,5}", number):
+    """Parse CYCLE/UNIT[@EDITION] into a plan key and an optional edition number."""
+    key, separator, number = _plan_key(context, parameter, text).partition("@")
+    if separator and not re.fullmatch("[1-9][0-9]{0,5}", number):
         raise click.BadParameter(f"Expected CYCLE/UNIT or CYCLE/UNIT@EDITION, but got {text!r}.")
-    return key, int(number) if sign else None
+    return key, int(number) if separator else None
 
 
 _plan = click.argument("plan", callback=_plan_key)
@@ -77,9 +78,16 @@ def command() -> None:
 @_json
 @language_option
 def import_(
-    *, file: Path, plan: str, kind: str | None, dry_run: bool, confirm: tuple[str, ...], as_json: bool,
-    language: str | None, choices: Choices,
-) -> None:  # fmt: skip
+    *,
+    file: Path,
+    plan: str,
+    kind: str | None,
+    dry_run: bool,
+    confirm: tuple[str, ...],
+    as_json: bool,
+    language: str | None,
+    choices: Choices,
+) -> None:
     """Import projects, indicators or text into a plan.
 
     FILE is a list of projects or indicators, a workbook exported from Saanphaen, or a Word document. Its items are
@@ -122,10 +130,10 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
     from workflows.plans.registration.queries import find_registered
 
     with opened() as engine, engine.reading() as read:
-        found, registered = edition_content(read, plan, edition), find_registered(read.session, plan)
-        findings = open_findings(read, found)
+        loaded_edition, registered = edition_content(read, plan, edition), find_registered(read.session, plan)
+        findings = open_findings(read, loaded_edition)
     with speaking(language):
-        tell_edition(found, findings, as_json=as_json, registered=registered)
+        tell_edition(loaded_edition, findings, as_json=as_json, registered=registered)
 
 
 @command.command()
@@ -143,9 +151,9 @@ def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: b
     from workflows.plans.content.queries import edition_content
 
     with opened() as engine, engine.reading() as read:
-        sides = edition_content(read, *old), edition_content(read, *new)
+        editions = edition_content(read, *old), edition_content(read, *new)
     with speaking(language):
-        tell_differences(*sides, read_settings(), as_json=as_json)
+        tell_differences(*editions, read_settings(), as_json=as_json)
 
 
 @command.command()
@@ -179,11 +187,11 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     if form not in {"json", "xlsx"}:
         file.write_bytes(_paper(plan, edition, "xlsx" if form == "form-xlsx" else form))
         return
-    found = _content(plan, edition)
+    loaded_edition = _content(plan, edition)
     if form == "json":
-        file.write_bytes(found.file)
+        file.write_bytes(loaded_edition.file)
     else:
-        file.write_bytes(as_workbook(as_sheets(tables_of(found.content))))
+        file.write_bytes(as_workbook(as_sheets(tables_of(loaded_edition.content))))
 
 
 @command.command("carry-over")
@@ -236,6 +244,7 @@ def _content(plan: str, edition: int | None) -> EditionContent:
 
 
 def _paper(plan: str, edition: int | None, form: str) -> bytes:
+    """Return the stored document with the edition's official forms, or render it if there is none."""
     from web.cli.context import opened, read_settings
     from workflows.plans.content.queries import content_file
     from workflows.plans.documents.forms import Format
@@ -243,13 +252,14 @@ def _paper(plan: str, edition: int | None, form: str) -> bytes:
 
     with opened() as engine, engine.reading() as read:
         file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
-        found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
-    if isinstance(found, bytes):
-        return found
-    return found.print(Format(form), _tell_failed)[0]
+        document = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+    if isinstance(document, bytes):
+        return document
+    return document.print(Format(form), _tell_failed)[0]
 
 
 def _book(plan: str, edition: int | None, form: str) -> bytes:
+    """Return the edition's stored plan book, or render it if there is none."""
     from web.cli.context import opened, read_settings
     from web.core.composition import file_store
     from workflows.plans.content.queries import content_file
@@ -259,8 +269,8 @@ def _book(plan: str, edition: int | None, form: str) -> bytes:
     with opened() as engine, engine.reading() as read:
         file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
-        kept = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
-    return kept or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
+        stored_book = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
+    return stored_book or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
 
 
 def _tell_failed(version: str, error: NotPrinted) -> None:
@@ -285,22 +295,28 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
         text = read_text(content)
     except FileUnreadable as error:
         raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
-    with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as unit:
+    with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
         if dry_run:
-            return preview_text(unit, plan, text, chapters.Choices())
-        stored = begin_import(unit, ImportKind.TEXT, str(writable(unit, plan).id), file, Parsed())
+            return preview_text(uow, plan, text, chapters.Choices())
+        stored = begin_import(uow, ImportKind.TEXT, str(writable(uow, plan).id), file, Parsed())
         if text.images:
-            text = store_images(unit, file_store(read_settings()), plan, text)
-        proposal = apply_text(unit, stored, plan, text, chapters.Choices())
+            text = store_images(uow, file_store(read_settings()), plan, text)
+        proposal = apply_text(uow, stored, plan, text, chapters.Choices())
         if proposal.changes:
-            unit.session.add(stored)
+            uow.session.add(stored)
         return proposal
 
 
 def _import(
-    content: bytes, file: Path, plan: str, kind: str | None, *, confirm: tuple[str, ...], choices: Choices,
+    content: bytes,
+    file: Path,
+    plan: str,
+    kind: str | None,
+    *,
+    confirm: tuple[str, ...],
+    choices: Choices,
     dry_run: bool,
-) -> Proposal:  # fmt: skip
+) -> Proposal:
     from web.cli.context import opened
     from web.cli.importing.common import begin_import, read_rows
     from web.plans.projects.importing.store import ListReader, apply_list, load_list
@@ -313,15 +329,15 @@ def _import(
         with engine.reading() as read:
             reader = ListReader(frame := frame_for_list(read, plan), kind)
             parsed = read_rows(read.session, reader, open_file(content), choices, office=frame.unit, dry_run=dry_run)
-        listed = load_list(parsed.content)
-        with engine.reading() if dry_run else engine.unit_of_work() as unit:
+        parsed_list = load_list(parsed.content)
+        with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:
-                confirm = tuple(one.key for one, _lines in preview(unit, plan, listed).guesses())
-            listed = replace(listed, confirmed=confirm)
+                confirm = tuple(guess.key for guess, _lines in preview(uow, plan, parsed_list).guesses())
+            parsed_list = replace(parsed_list, confirmed=confirm)
             if dry_run:
-                return preview(unit, plan, listed)
-            stored = begin_import(unit, ImportKind.CONTENT, str(writable(unit, plan).id), file, parsed)
-            proposal = apply_list(unit, stored, plan, listed)
+                return preview(uow, plan, parsed_list)
+            stored = begin_import(uow, ImportKind.CONTENT, str(writable(uow, plan).id), file, parsed)
+            proposal = apply_list(uow, stored, plan, parsed_list)
             if proposal.items or proposal.removed:
-                unit.session.add(stored)
+                uow.session.add(stored)
             return proposal

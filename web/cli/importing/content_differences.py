@@ -1,4 +1,4 @@
-"""What `saanphaen content diff` tells of two editions, to people and to machines."""
+"""Prints the output of `saanphaen content diff` as text or JSON."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ _MARKS: Final = {Edit.KEPT: "{}", Edit.REMOVED: "[-{}-]", Edit.ADDED: "{{+{}+}}"
 
 
 def tell_differences(old: EditionContent, new: EditionContent, settings: Settings, *, as_json: bool) -> None:
-    """Tell the sentences, the proposal on the substance, and each object that differs."""
+    """Print a summary, an assessment of whether the plan's substance changed, and each changed object."""
     compared = side_by_side(old.file, new.file, known=new.content)
-    proposed = proposal(compared, settings)
+    assessment = proposal(compared, settings)
     if as_json:
         before, after = compared.years
         years = {str(year): _money(before.get(year), after.get(year)) for year in sorted({*before, *after})}
@@ -38,9 +38,9 @@ def tell_differences(old: EditionContent, new: EditionContent, settings: Setting
                 "old": _side(old),
                 "new": _side(new),
                 "sentences": sentences(compared),
-                "substance": {"changed": proposed.has_changed, "reasons": proposed.reasons},
+                "substance": {"changed": assessment.has_changed, "reasons": assessment.reasons},
                 "satang": {**_money(compared.before, compared.after), "years": years},
-                "changes": [_change(compared, one) for one in compared.changes],
+                "changes": [_change(compared, change) for change in compared.changes],
             }
         )
         return
@@ -49,30 +49,40 @@ def tell_differences(old: EditionContent, new: EditionContent, settings: Setting
         return
     say("\n".join(sentences(compared)))
     say()
-    say(proposed.headline)
-    for reason in proposed.reasons:
+    say(assessment.headline)
+    for reason in assessment.reasons:
         say(f"    {reason}")
-    for one in compared.changes:
-        _show(compared, one)
+    for change in compared.changes:
+        _show(compared, change)
 
 
 def _show(compared: Compared, change: Change) -> None:
-    item, more = change.item, f" ({'+' * (change.satang > 0)}{format_baht(change.satang)})" if change.satang else ""
-    say(f"\n{KINDS[item.body.kind]} · {ACT_WORDS[change.act]}: {' '.join(name_of(item).split())}{more}")
-    for part in redlines(compared.old, compared.new, item.uid) if change.act in {Act.CHANGED, Act.MOVED} else ():
-        of = "" if part.uid == item.uid else f"{' '.join(part.name.split())} · "
-        for line in part.lines:
-            say(f"    {of}{line.title}: {''.join(_MARKS[edit].format(text) for text, edit in line.pieces)}")
-        for title, rows in part.figures:
+    content_object, amount_note = (
+        change.item,
+        f" ({'+' * (change.satang > 0)}{format_baht(change.satang)})" if change.satang else "",
+    )
+    say(
+        f"\n{KINDS[content_object.body.kind]} · {ACT_WORDS[change.act]}: {' '.join(name_of(content_object).split())}{amount_note}"
+    )
+    for redline in (
+        redlines(compared.old, compared.new, content_object.uid) if change.act in {Act.CHANGED, Act.MOVED} else ()
+    ):
+        prefix = "" if redline.uid == content_object.uid else f"{' '.join(redline.name.split())} · "
+        for line in redline.lines:
+            say(f"    {prefix}{line.title}: {''.join(_MARKS[edit].format(text) for text, edit in line.pieces)}")
+        for title, rows in redline.figures:
             for row in rows:
-                say(f"    {of}{title} {row.year}: {row.old or '–'} → {row.new or '–'} {row.difference}".rstrip())
+                say(f"    {prefix}{title} {row.year}: {row.old or '–'} → {row.new or '–'} {row.difference}".rstrip())
 
 
-def _side(found: EditionContent) -> Mapping[str, object]:
+def _side(edition: EditionContent) -> Mapping[str, object]:
     return {
-        "plan": found.content.frame.plan, "edition": found.edition, "sealed": found.sealed,
-        "sha256": hashlib.sha256(found.file).hexdigest(), "unread_amounts": unread_amounts(found.content),
-    }  # fmt: skip
+        "plan": edition.content.frame.plan,
+        "edition": edition.edition,
+        "sealed": edition.sealed,
+        "sha256": hashlib.sha256(edition.file).hexdigest(),
+        "unread_amounts": unread_amounts(edition.content),
+    }
 
 
 def _money(old: int | None, new: int | None) -> Mapping[str, int | None]:
@@ -83,16 +93,20 @@ def _change(compared: Compared, change: Change) -> Mapping[str, object]:
     uid, sides = change.item.uid, (compared.old, compared.new)
     money = [asked_for(side, uid) for side in sides]
     return {
-        "uid": uid, "kind": change.item.body.kind, "name": change.item.body.name, "act": change.act,
-        "moved": change.is_moved, "satang": _money(*money) if money != [None, None] else None,
+        "uid": uid,
+        "kind": change.item.body.kind,
+        "name": change.item.body.name,
+        "act": change.act,
+        "moved": change.is_moved,
+        "satang": _money(*money) if money != [None, None] else None,
         "redlines": list(map(_redline, redlines(*sides, uid))),
-    }  # fmt: skip
+    }
 
 
-def _redline(part: Redline) -> Mapping[str, object]:
+def _redline(redline: Redline) -> Mapping[str, object]:
     texts = [
         {"title": line.title, "pieces": [{"text": text, "edit": edit} for text, edit in line.pieces]}
-        for line in part.lines
+        for line in redline.lines
     ]
-    figures = [{"title": title, **row._asdict()} for title, rows in part.figures for row in rows]
-    return {"uid": part.uid, "name": part.name, "act": part.act, "texts": texts, "figures": figures}
+    figures = [{"title": title, **row._asdict()} for title, rows in redline.figures for row in rows]
+    return {"uid": redline.uid, "name": redline.name, "act": redline.act, "texts": texts, "figures": figures}

@@ -1,4 +1,4 @@
-"""What `saanphaen content` tells of an import and of an edition, to people and to machines."""
+"""Prints the reports of `saanphaen content` on imports and editions, as text or JSON."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from workflows.plans.states import DocumentState
 
 
 def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
-    """Tell what a list does to each line and cell, and what then is to mend in the plan."""
+    """Print what an imported list changes in each row and cell, and what then needs fixing in the plan."""
     counts = Counter(line.state for line in proposal.lines)
     counts[State.DOUBTFUL] = sum(cell.state is State.DOUBTFUL for line in proposal.lines for cell in line.cells)
     if as_json:
@@ -43,7 +43,7 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 "done": done,
                 "counts": {str(state): counts[state] for state in State},
                 "lines": [_line(line, done=done) for line in proposal.lines],
-                "guesses": [_guess(one, lines, proposal) for one, lines in proposal.guesses()],
+                "guesses": [_guess(guess, lines, proposal) for guess, lines in proposal.guesses()],
                 "not_in_plan": list(proposal.lacking),
                 "list_findings": findings_as_json(proposal.findings),
                 "findings": list(map(_finding, findings_of(proposal.after))),
@@ -61,8 +61,8 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 doubts[cell_words(cell, line.kind)].append(line)
             elif line.state is State.CHANGED and cell.state is not State.UNCHANGED and cell.old != cell.new:
                 say(f"    {cell_words(cell, line.kind)}")
-    for words, lines in doubts.items():
-        say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {words}")
+    for message, lines in doubts.items():
+        say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {message}")
     _show_guesses(proposal)
     if proposal.lacking:
         say(lacking_words(proposal.lacking))
@@ -79,7 +79,7 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
 
 
 def _name(line: ProposedLine, unit: str) -> str:
-    """Indicators of one name differ by their area."""
+    """Return a row's name. An indicator for another area also shows the area, because names can repeat."""
     name, place = " ".join(line.name.split()), next((cell.new for cell in line.cells if cell.field == "place"), None)
     return (
         f"{name} ({cell_text('place', place)})"
@@ -89,49 +89,52 @@ def _name(line: ProposedLine, unit: str) -> str:
 
 
 def tell_text(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
-    """Tell which heading becomes which chapter, what becomes of that chapter's text, and what is left out."""
-    told = told_of(proposal)
+    """Print which heading becomes which chapter, what happens to that chapter's text, and what is skipped."""
+    report = told_of(proposal)
     if as_json:
-        counts = Counter(one.state for one in proposal.chapters)
-        about = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
-        chapters = [one | {"uid": None} if one["state"] is State.NEW and not done else one for one in told["chapters"]]
+        counts = Counter(chapter.state for chapter in proposal.chapters)
+        metadata = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
+        chapters = [
+            chapter | {"uid": None} if chapter["state"] is State.NEW and not done else chapter
+            for chapter in report["chapters"]
+        ]
         notes = list(map(note_as_json, proposal.text.notes))
-        say_json({**about, "chapters": chapters, "opening": told["opening"], "text_findings": notes})
+        say_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
         return
-    for one in told["chapters"]:
-        chapter = f" → {one['number']} {one['name']}" if one["number"] else ""
-        say(" · ".join((f"{one['heading']}{chapter}: {CHAPTER_STATES[one['state']]}", *chapter_words(one))))
-    for words in (*opening_words(told["opening"]), *told["notices"]):
-        say(words)
+    for chapter in report["chapters"]:
+        target = f" → {chapter['number']} {chapter['name']}" if chapter["number"] else ""
+        say(" · ".join((f"{chapter['heading']}{target}: {CHAPTER_STATES[chapter['state']]}", *chapter_words(chapter))))
+    for notice in (*opening_words(report["opening"]), *report["notices"]):
+        say(notice)
     if not done or not proposal.changes:
         say(_("Nothing has been changed."))
 
 
 def tell_edition(
-    found: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
+    edition: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
 ) -> None:
-    """Tell what an edition holds, and what is to mend in it."""
-    content, sha256 = found.content, hashlib.sha256(found.file).hexdigest()
+    """Print a summary of an edition's content, and what needs fixing in it."""
+    content, sha256 = edition.content, hashlib.sha256(edition.file).hexdigest()
     if as_json:
-        about = {"plan": content.frame.plan, "edition": found.edition, "sealed": found.sealed, "sha256": sha256}
-        about |= {"registered": _registration(registered)} if registered else {}
-        say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings))})
+        metadata = {"plan": content.frame.plan, "edition": edition.edition, "sealed": edition.sealed, "sha256": sha256}
+        metadata |= {"registered": _registration(registered)} if registered else {}
+        say_json({**metadata, "content": json.loads(edition.file), "findings": list(map(_finding, findings))})
         return
-    state = _("Handed in, so it can no longer change.") if found.sealed else _("Working copy")
+    state = _("Handed in, so it can no longer change.") if edition.sealed else _("Working copy")
     state = registered.document.title if registered else state
-    say(" · ".join((content.frame.plan, _("Edition %(number)s", number=found.edition), state)))
+    say(" · ".join((content.frame.plan, _("Edition %(number)s", number=edition.edition), state)))
     say(f"SHA-256 {sha256}")
-    counts = Counter(item.body.kind for item in content.items.values())
+    counts = Counter(content_object.body.kind for content_object in content.items.values())
     say(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
     if money := content.money():
-        heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
-        table("", heads, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=heads)
-        if n := unread_amounts(content):
+        headings = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
+        table("", headings, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=headings)
+        if unclear_count := unread_amounts(content):
             say(
                 ngettext(
                     "excluding %(num)d amount with an unclear number, unit or year",
                     "excluding %(num)d amounts with an unclear number, unit or year",
-                    n,
+                    unclear_count,
                 )
             )
     _show_gaps(content, findings)
@@ -149,31 +152,33 @@ def _registration(registered: Registered) -> Mapping[str, object]:
 
 
 def _show_guesses(proposal: Proposal) -> None:
-    asked = [(one, lines) for one, lines in proposal.guesses() if one.key not in proposal.confirmed]
-    if not asked:
+    unconfirmed = [(guess, lines) for guess, lines in proposal.guesses() if guess.key not in proposal.confirmed]
+    if not unconfirmed:
         return
-    say(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(asked)))
-    for one, lines in asked:
-        title, typed, proposed = guess_words(one, lines[0].kind)
+    say(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(unconfirmed)))
+    for guess, lines in unconfirmed:
+        title, typed, proposed = guess_words(guess, lines[0].kind)
         count = ngettext("in %(num)d row", "in %(num)d rows", len(lines))
-        say(f"    {one.key}  {title}: “{typed}” → “{proposed}” · {count}")
+        say(f"    {guess.key}  {title}: “{typed}” → “{proposed}” · {count}")
     say(_("To confirm, import the file again with --confirm CODE for each that is right, or with --confirm all."))
 
 
 def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> Mapping[str, object]:
     _title, typed, proposed = guess_words(guess, lines[0].kind)
-    told = {"code": guess.key, "field": guess.field, "typed": typed, "proposed": proposed, "lines": len(lines)}
-    return {**told, "confirmed": guess.key in proposal.confirmed}
+    fields = {"code": guess.key, "field": guess.field, "typed": typed, "proposed": proposed, "lines": len(lines)}
+    return {**fields, "confirmed": guess.key in proposal.confirmed}
 
 
-def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
-    if found:
+def _show_gaps(content: Content, findings: Sequence[Finding]) -> None:
+    if findings:
         say(_("To fix in the plan:"))
-    for kind in by_cause(sorted((one for one in found if one.is_reported), key=by_weight), lambda one: one):
-        if kind.are_many:
-            say(f"    {kind.words} ({len(kind.lines)}) {kind.remedy}")
+    for group in by_cause(
+        sorted((finding for finding in findings if finding.is_reported), key=by_weight), lambda finding: finding
+    ):
+        if group.are_many:
+            say(f"    {group.words} ({len(group.lines)}) {group.remedy}")
             continue
-        for finding in kind.lines:
+        for finding in group.lines:
             body = content.items[finding.uid].body
             say(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {gap_words(finding)}")
 
@@ -185,8 +190,8 @@ def _line(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
         for cell in line.cells
     }
     uid = line.uid if done or line.state is not State.NEW else None
-    at = {"sheet": line.at.sheet, "row": line.at.row}
-    return {"at": at, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
+    location = {"sheet": line.at.sheet, "row": line.at.row}
+    return {"at": location, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
 
 
 def _finding(finding: Finding) -> Mapping[str, object]:

@@ -27,8 +27,8 @@ def _area(_context: click.Context, _option: click.Parameter, text: str | None) -
 
     if text is None:
         return ""
-    named = locate(text, (PROVINCE,), ())
-    if code := of_code(text.strip().upper()).area or (named.is_certain and named.area):
+    location = locate(text, (PROVINCE,), ())
+    if code := of_code(text.strip().upper()).area or (location.is_certain and location.area):
         return code
     raise click.BadParameter(f"Expected a code such as TH, TH-52 or 5201, but got '{text}'. [data_area_unknown]")
 
@@ -98,12 +98,13 @@ def import_(
                 print_report(report, err=True)
         if as_json:
             print_json(province, reports)
-    click.get_current_context().exit(int(any(one.has_failed for one in reports)))
+    click.get_current_context().exit(int(any(report.has_failed for report in reports)))
 
 
 def _import(
     engine: ProcessEngine, file: Path, reader: DataReader, choices: Choices, *, confirmed: bool, dry_run: bool
 ) -> Report:
+    """Import one file. A dry run, an open question or an unconfirmed jump only compares it with stored values."""
     from flask_babel import gettext as _
 
     from web.cli.importing.common import begin_import, read_rows
@@ -122,20 +123,20 @@ def _import(
         try:
             require_answered(parsed.interpretation)
             if not dry_run:
-                with progress(_("Saving …")) as tell, engine.unit_of_work() as uow:
+                with progress(_("Saving …")) as report_progress, engine.unit_of_work() as uow:
                     stored = begin_import(uow, ImportKind.DATA, reader.catalogue, file, parsed)
-                    done = apply_import(uow, stored, confirmed=confirmed, progress=tell)
-                    if done.has_changes:
+                    applied = apply_import(uow, stored, confirmed=confirmed, progress=report_progress)
+                    if applied.has_changes:
                         uow.session.add(stored)
                         uow.session.flush()
-                    return Report(file.name, done, is_done=True, import_id=stored.id)
+                    return Report(file.name, applied, is_done=True, import_id=stored.id)
         except (QuestionsOpen, UnconfirmedJump) as error:
             report = refusal(file.name, error)
         with engine.reading() as read:
-            found = compare(read.session, reader.catalogue, file.name, parsed.content, now=read.now)
+            comparison = compare(read.session, reader.catalogue, file.name, parsed.content, now=read.now)
     except DomainError as error:
         return refusal(file.name, error)
-    return report._replace(comparison=found)
+    return report._replace(comparison=comparison)
 
 
 @command.command()

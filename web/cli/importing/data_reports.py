@@ -1,4 +1,4 @@
-"""What the `saanphaen data` commands print."""
+"""Prints the output of the `saanphaen data` commands."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from workflows.imports.readers.errors import FileUnreadable
 
 
 class Report(NamedTuple):
-    """What happened to one file."""
+    """The result of importing one file."""
 
     file: str
     comparison: Comparison | None = None
@@ -48,26 +48,26 @@ class Report(NamedTuple):
 
 
 def refusal(file: str, error: DomainError) -> Report:
-    """Return why a file was not imported, with the remedy."""
+    """Return a report that says why a file was not imported and what to do."""
     if isinstance(error, FileUnreadable):
-        words = " ".join(refusal_words(error, file))
+        message = " ".join(refusal_words(error, file))
     elif isinstance(error, UnconfirmedJump):
-        words = _("Nothing was imported. Check the unit of the tenfold changes, then repeat with --accept-jumps.")
+        message = _("Nothing was imported. Check the unit of the tenfold changes, then repeat with --accept-jumps.")
     elif isinstance(error, QuestionsOpen):
-        words = _("Nothing was imported. Answer the question about the file first.")
+        message = _("Nothing was imported. Answer the question about the file first.")
     else:
         load_error_messages()
-        words = own_words(error) or error.message
-    return Report(file, code=error.code, error=words)
+        message = own_words(error) or error.message
+    return Report(file, code=error.code, error=message)
 
 
 def print_report(report: Report, *, err: bool = False) -> None:
     """Print the counts, every change to a stored value, and the notices."""
-    if (found := report.comparison) is None or report.code == QuestionsOpen.code:
+    if (comparison := report.comparison) is None or report.code == QuestionsOpen.code:
         return
-    counts = ", ".join(f"{COUNT_LABELS[key]} {count:,}" for key, count in found.counts.items() if count)
+    counts = ", ".join(f"{COUNT_LABELS[key]} {count:,}" for key, count in comparison.counts.items() if count)
     result = _("Saved as import %(id)s.", id=report.import_id) if report.import_id else _("Nothing has been changed.")
-    lines = [*map(_change_line, found.to_review), *import_notices(found.table, found.changes), result]
+    lines = [*map(_change_line, comparison.to_review), *import_notices(comparison.table, comparison.changes), result]
     click.echo("\n  ".join([f"{report.file}: {counts}", *lines]), err=err)
 
 
@@ -75,29 +75,36 @@ def print_json(catalogue: str, reports: Sequence[Report]) -> None:
     """Print one object for a file, or a list of them for several files."""
     for index, report in enumerate(reports):
         sys.stdout.write("," if index else "[" if reports[1:] else "")
-        found = report.comparison
-        about = {
-            "province": catalogue, "file": report.file, "done": report.is_done, "id": report.import_id,
-            "code": report.code, "error": report.error, "counts": found.counts if found else {},
-            "findings": findings_as_json(found.table.findings) if found else [],
-        }  # fmt: skip
-        _print_rows(about, (_change_row(one, report.file) for one in (found.changes.items if found else ())))
+        comparison = report.comparison
+        metadata = {
+            "province": catalogue,
+            "file": report.file,
+            "done": report.is_done,
+            "id": report.import_id,
+            "code": report.code,
+            "error": report.error,
+            "counts": comparison.counts if comparison else {},
+            "findings": findings_as_json(comparison.table.findings) if comparison else [],
+        }
+        _print_rows(
+            metadata, (_change_row(one, report.file) for one in (comparison.changes.items if comparison else ()))
+        )
     sys.stdout.write("]\n" if reports[1:] else "")
 
 
 def print_export(area: str, rows: Iterable[ExportedRow], *, as_json: bool) -> None:
     """Print values as they are read. The CSV has a byte order mark, without which Excel misreads Thai."""
     if as_json:
-        _print_rows({"area": area or None}, (one._asdict() for one in rows))
+        _print_rows({"area": area or None}, (row._asdict() for row in rows))
     else:
         sys.stdout.write("" if sys.stdout.isatty() else "\ufeff")
-        sys.stdout.writelines(csv_lines(chain([ExportedRow._fields], (one.cells() for one in rows))))
+        sys.stdout.writelines(csv_lines(chain([ExportedRow._fields], (row.cells() for row in rows))))
 
 
-def _print_rows(about: Mapping[str, object], rows: Iterable[Mapping[str, object]]) -> None:
+def _print_rows(metadata: Mapping[str, object], rows: Iterable[Mapping[str, object]]) -> None:
     """Print an object with `rows`, one on each line, without holding them in memory."""
     encode = json.JSONEncoder(ensure_ascii=False, default=_number).encode
-    sys.stdout.write(json.dumps(about, ensure_ascii=False, indent=2).removesuffix("\n}") + ',\n  "rows": [')
+    sys.stdout.write(json.dumps(metadata, ensure_ascii=False, indent=2).removesuffix("\n}") + ',\n  "rows": [')
     sys.stdout.writelines(f"{',' if index else ''}\n    {encode(row)}" for index, row in enumerate(rows))
     say("\n  ]\n}")
 
@@ -107,24 +114,41 @@ def _number(number: Decimal) -> int | float:
 
 
 def _change_row(change: Change, file: str) -> dict[str, object]:
-    one = change.observation
-    kind = kind_of(one.period, fiscal=one.fiscal)
+    observation = change.observation
+    kind = kind_of(observation.period, fiscal=observation.fiscal)
     return {
-        "measure": one.label, "area": one.area or None, "period": one.period, "value": one.number, "unit": one.unit,
-        "source": one.source or file, "name": one.name, "dimensions": dict(one.dimensions), "status": one.status,
-        "frequency": kind.removeprefix("fiscal_"), "fiscal": is_fiscal(kind), "place": one.place or None,
-        "missing": one.missing if one.number is None else None, "state": change.outcome, "before": change.before,
-        "before_source": change.before_source or None, "jump_from": change.jump_from,
-    }  # fmt: skip
+        "measure": observation.label,
+        "area": observation.area or None,
+        "period": observation.period,
+        "value": observation.number,
+        "unit": observation.unit,
+        "source": observation.source or file,
+        "name": observation.name,
+        "dimensions": dict(observation.dimensions),
+        "status": observation.status,
+        "frequency": kind.removeprefix("fiscal_"),
+        "fiscal": is_fiscal(kind),
+        "place": observation.place or None,
+        "missing": observation.missing if observation.number is None else None,
+        "state": change.outcome,
+        "before": change.before,
+        "before_source": change.before_source or None,
+        "jump_from": change.jump_from,
+    }
 
 
 def _change_line(change: Change) -> str:
-    one = change.observation
-    before, after = ("–" if number is None else number_text(number) for number in (change.before, one.number))
-    parts = [one.label, area_label(one.area, one.place), period_words(one.period), f"{before} → {after}"]
+    observation = change.observation
+    before, after = ("–" if number is None else number_text(number) for number in (change.before, observation.number))
+    parts = [
+        observation.label,
+        area_label(observation.area, observation.place),
+        period_words(observation.period),
+        f"{before} → {after}",
+    ]
     parts.append(str(COUNT_LABELS[change.outcome]))
-    if change.before_source != one.source and change.before is not None:
-        parts.append(f"{change.before_source or '–'} → {one.source or '–'}")
+    if change.before_source != observation.source and change.before is not None:
+        parts.append(f"{change.before_source or '–'} → {observation.source or '–'}")
     if change.jump_from is not None:
         parts.append(_("differs more than tenfold from %(number)s", number=number_text(change.jump_from)))
     return " · ".join(parts)

@@ -37,13 +37,16 @@ def list_(*, limit: int, as_json: bool, language: str | None) -> None:
     from workflows.administration.import_history import applied_imports
 
     with opened() as engine, engine.reading() as read:
-        found = applied_imports(read.session, limit=limit)
+        imports = applied_imports(read.session, limit=limit)
     if as_json:
-        say_json([one._asdict() | {"at": one.at.isoformat()} for one in found])
+        say_json([entry._asdict() | {"at": entry.at.isoformat()} for entry in imports])
         return
     with speaking(language):
         states = {"applied": _("imported"), "undone": _("import undone")}
-        rows = [(one.id, one.kind, one.target, one.name, date_time(one.at), states[one.state]) for one in found]
+        rows = [
+            (entry.id, entry.kind, entry.target, entry.name, date_time(entry.at), states[entry.state])
+            for entry in imports
+        ]
         table("", ["ID", _("Kind"), _("Imported into"), _("File"), _("Time"), _("State")], rows)
 
 
@@ -70,8 +73,12 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
             count = _undo(engine, import_id, dry_run=dry_run)
         except DomainError as error:
             if as_json:
-                found = [one._asdict() for one in error.dependencies] if isinstance(error, ImportInUse) else []
-                say_json({"id": import_id, "done": False, "code": error.code, "dependencies": found})
+                dependencies = (
+                    [dependency._asdict() for dependency in error.dependencies]
+                    if isinstance(error, ImportInUse)
+                    else []
+                )
+                say_json({"id": import_id, "done": False, "code": error.code, "dependencies": dependencies})
             load_error_messages()
             raise click.ClickException(own_words(error) or error.message) from error
         if as_json:
@@ -95,13 +102,13 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
     from workflows.organization.staffing.accounts import connect_accounts
 
     connect_accounts(engine, StoredAccounts(read_settings(signs=has_mail(read_settings()))))
-    with engine.trying() as trial:
-        stored = trial.session.get(StoredImport, import_id)
+    with engine.trying() as trial_run:
+        stored = trial_run.session.get(StoredImport, import_id)
         if stored is None:
             raise click.ClickException(f"Expected an ID from `saanphaen imports list`, but got {import_id}.")
         change = undo_command(stored, operator=operator_name())
-        change.check(trial)
-        count = len(change.differences(trial))
+        change.check(trial_run)
+        count = len(change.differences(trial_run))
     if not dry_run:
         with engine.unit_of_work() as uow:
             submit(uow, change)

@@ -1,4 +1,4 @@
-"""`saanphaen opinions`: lists into the register of a round, and the register out."""
+"""`saanphaen opinions`: list consultation rounds, and import or export their opinions."""
 
 from __future__ import annotations
 
@@ -57,15 +57,18 @@ def rounds(*, as_json: bool, language: str | None) -> None:
     from workflows.participation.opinions.rounds import all_rounds
 
     with opened() as engine, engine.reading() as read:
-        found = all_rounds(read.session)
-        done = progress(read.session, [one.id for one in found], [])
-        rows = [(one.key, one.document.title, one.takes_opinions, *done[one.id][::-1]) for one in found]
+        consultation_rounds = all_rounds(read.session)
+        counts = progress(read.session, [round_.id for round_ in consultation_rounds], [])
+        rows = [
+            (round_.key, round_.document.title, round_.takes_opinions, *counts[round_.id][::-1])
+            for round_ in consultation_rounds
+        ]
     if as_json:
         say_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
         return
     with speaking(language):
-        heads = ["KEY", _("Plan"), _("Open for opinions"), _("Opinions"), _("Opinions answered")]
-        table("", heads, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=heads[3:])
+        headings = ["KEY", _("Plan"), _("Open for opinions"), _("Opinions"), _("Opinions answered")]
+        table("", headings, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=headings[3:])
 
 
 @command.command("import")
@@ -103,26 +106,28 @@ def import_(
     from workflows.participation.opinions.intake.importing import preview
 
     with speaking(language):
-        with opened() as engine, stages() as tell, refusing(file):
-            tell(_("Reading …"), 0, 0)
+        with opened() as engine, stages() as report_progress, refusing(file):
+            report_progress(_("Reading …"), 0, 0)
             with engine.reading() as read:
                 cells, office = open_file(load_file(file)), _found(read.session, key).document.unit
                 parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
-            listed = load_opinions(parsed.content)
-            tell(_("Reading …"), 1, 1)
-            with engine.reading() if dry_run else engine.unit_of_work() as unit:
-                key = (round_ := _found(unit.session, key)).key
+            opinion_list = load_opinions(parsed.content)
+            report_progress(_("Reading …"), 1, 1)
+            with engine.reading() if dry_run else engine.unit_of_work() as uow:
+                key = (round_ := _found(uow.session, key)).key
                 if dry_run:
-                    review = Review(preview(unit.session, round_, listed.opinions), listed.findings)
+                    review = Review(preview(uow.session, round_, opinion_list.opinions), opinion_list.findings)
                 else:
-                    stored = begin_import(unit, ImportKind.OPINIONS, str(round_.id), file, parsed)
-                    review = apply_opinions(unit, stored, round_, lambda done, total: tell(_("Saving …"), done, total))
+                    stored = begin_import(uow, ImportKind.OPINIONS, str(round_.id), file, parsed)
+                    review = apply_opinions(
+                        uow, stored, round_, lambda done, total: report_progress(_("Saving …"), done, total)
+                    )
                     if review.counts["new"]:
-                        unit.session.add(stored)
+                        uow.session.add(stored)
         if as_json:
-            told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in review.lines]
-            findings = findings_as_json(listed.findings)
-            say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
+            rows = [{"at": asdict(row.line.at), "state": row.fate, "about": row.about} for row in review.lines]
+            findings = findings_as_json(opinion_list.findings)
+            say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": rows, "findings": findings})
         else:
             _tell(review)
             say(
@@ -163,27 +168,28 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
     form = "json" if as_json else form or (file.suffix[1:].lower() if file else "") or "csv"
     if form not in _FORMS:
         raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
-    with speaking(language), opened() as engine, engine.reading() as read, stages() as tell:
+    with speaking(language), opened() as engine, engine.reading() as read, stages() as report_progress:
         round_ = _found(read.session, key)
-        tell(_("Reading …"), 0, 0)
+        report_progress(_("Reading …"), 0, 0)
         content = _written(round_.key, list(exported(read.session, round_)), form)
-        tell(_("Reading …"), 1, 1)
+        report_progress(_("Reading …"), 1, 1)
     with click.open_file(str(file or "-"), "wb") as out:
         out.write(content)
 
 
-def _written(key: str, opinions: Sequence[Exported], form: str) -> bytes:
+def _written(key: str, opinions: Sequence[Exported], export_format: str) -> bytes:
     from web.participation.opinions.exports import as_sheet
     from workflows.core.spreadsheets import as_csv, as_workbook
 
-    if form != "json":
+    if export_format != "json":
         sheet = as_sheet(key, opinions)
-        return as_csv(sheet) if form == "csv" else as_workbook([sheet])
-    rows = [{name: str(said) or None for name, said in asdict(one).items()} for one in opinions]
+        return as_csv(sheet) if export_format == "csv" else as_workbook([sheet])
+    rows = [{name: str(value) or None for name, value in asdict(opinion).items()} for opinion in opinions]
     return json.dumps({"round": key, "rows": rows}, ensure_ascii=False, indent=2).encode() + b"\n"
 
 
 def _found(session: Session, key: str) -> Round:
+    """Return the round with this key, or fail with a list of keys that begins with the same unit's rounds."""
     from contextlib import suppress
 
     from workflows.participation.opinions.rounds import all_rounds, get_round
@@ -192,21 +198,23 @@ def _found(session: Session, key: str) -> Round:
     with suppress(PlanNotFound):
         if key.isprintable():
             return get_round(session, key.strip().rstrip("/"))
-    near = sorted(all_rounds(session), key=lambda one: one.document.unit not in key.upper())[:_NAMED]
-    there = (
-        f"`saanphaen opinions rounds` lists them: {', '.join(one.key for one in near)}" if near else "None has begun"
+    suggestions = sorted(all_rounds(session), key=lambda round_: round_.document.unit not in key.upper())[:_NAMED]
+    hint = (
+        f"`saanphaen opinions rounds` lists them: {', '.join(round_.key for round_ in suggestions)}"
+        if suggestions
+        else "None has begun"
     )
-    raise click.ClickException(f"Expected the key of a round of consultation, but got {key!r}. {there}.")
+    raise click.ClickException(f"Expected the key of a round of consultation, but got {key!r}. {hint}.")
 
 
 def _tell(review: Review) -> None:
     from web.core.text.imports.spreadsheets import place_words
     from web.participation.opinions.import_review import COUNTS
 
-    for words in review.notices():
-        say(words)
-    for one in review.lines:
-        if remarks := review.remarks(one):
-            say(f"{place_words(one.line.at)}: {' '.join(remarks)}")
+    for notice in review.notices():
+        say(notice)
+    for row in review.lines:
+        if remarks := review.remarks(row):
+            say(f"{place_words(row.line.at)}: {' '.join(remarks)}")
     for kind, count in review.counts.items():
         say(f"{COUNTS[kind]}: {count}")

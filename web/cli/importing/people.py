@@ -1,4 +1,4 @@
-"""`saanphaen people`: people and offices of the register."""
+"""`saanphaen people`: import people and offices into the staff register."""
 
 from __future__ import annotations
 
@@ -48,9 +48,19 @@ def command() -> None:
 @language_option
 @click.pass_context
 def import_(
-    ctx: click.Context, *, file: Path, province: str | None, dry_run: bool, returned: Path | None, as_json: bool,
-    planner: tuple[str, ...], leave_out: tuple[str, ...], secretary: str | None, language: str | None, choices: Choices,
-) -> None:  # fmt: skip
+    ctx: click.Context,
+    *,
+    file: Path,
+    province: str | None,
+    dry_run: bool,
+    returned: Path | None,
+    as_json: bool,
+    planner: tuple[str, ...],
+    leave_out: tuple[str, ...],
+    secretary: str | None,
+    language: str | None,
+    choices: Choices,
+) -> None:
     """Import people, offices and positions from a staff list.
 
     People who already exist are updated where the list differs. People missing from the list keep their positions. If
@@ -64,19 +74,20 @@ def import_(
 
     flags = Flags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
     with speaking(language):
-        found, taken, home = _import(file, province, flags, choices, dry_run=dry_run)
-        if returned is not None and found.whys:
-            _write_returned(returned, found)
+        proposal, applied, province_code = _import(file, province, flags, choices, dry_run=dry_run)
+        if returned is not None and proposal.whys:
+            _write_returned(returned, proposal)
         if as_json:
-            say_json(_as_json(found, home, done=taken is not None))
+            say_json(_as_json(proposal, province_code, done=applied is not None))
         else:
-            _tell(found, taken)
-    ctx.exit(1 if found.whys else 0)
+            _tell(proposal, applied)
+    ctx.exit(1 if proposal.whys else 0)
 
 
 def _import(
     file: Path, province: str | None, flags: Flags, choices: Choices, *, dry_run: bool
 ) -> tuple[Proposal, Taken | None, str]:
+    """Import a staff list. Return the proposal, the applied changes (None in a dry run) and the province."""
     from web.cli.context import opened, read_settings
     from web.cli.importing.common import begin_import
     from web.core.text.imports.causes import file_notices
@@ -96,38 +107,47 @@ def _import(
     with opened() as engine:
         with engine.reading() as reading:
             parsed = _read(reading.session, file, province, choices, dry_run=dry_run)
-        read = load_staff(parsed.content)
-        for notice in file_notices(read.findings):
+        staff_list = load_staff(parsed.content)
+        for notice in file_notices(staff_list.findings):
             click.echo(notice, err=True)
-        home = province or _province_of(read)
+        province_code = province or _province_of(staff_list)
 
         def preview(choice: Choice) -> Proposal:
             with engine.reading() as reading:
-                return compare(reading.session, read, home, choice, may=bool, now=reading.now)
+                return compare(reading.session, staff_list, province_code, choice, may=bool, now=reading.now)
 
         with engine.reading() as reading:
-            earlier = earlier_choice(reading.session, home, read.lines)
+            earlier = earlier_choice(reading.session, province_code, staff_list.lines)
         if not dry_run and (elsewhere := preview(earlier).elsewhere) is not None:
-            raise click.ClickException(f"Expected a list of {home}, but it seems to be about {elsewhere}.")
-        choice = flags.choose(earlier, read.lines, preview)  # no transaction is open while it prompts
+            raise click.ClickException(f"Expected a list of {province_code}, but it seems to be about {elsewhere}.")
+        choice = flags.choose(earlier, staff_list.lines, preview)  # no transaction is open while it prompts
         if dry_run:
-            return preview(choice), None, home
+            return preview(choice), None, province_code
         connect_accounts(engine, StoredAccounts(read_settings()))
         with engine.unit_of_work() as uow:
-            stored = begin_import(uow, ImportKind.STAFF, home, file, parsed)
+            stored = begin_import(uow, ImportKind.STAFF, province_code, file, parsed)
             with recording_staff(uow, stored):
-                taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
-            announce_offices(uow, home)
-            if taken.new or taken.changed or taken.ended:
-                close(stored, choice, taken, now=uow.now)
+                applied = take(
+                    uow.session,
+                    staff_list,
+                    province_code,
+                    choice,
+                    may=bool,
+                    reason=file.name,
+                    actor=uow.actor,
+                    now=uow.now,
+                )
+            announce_offices(uow, province_code)
+            if applied.new or applied.changed or applied.ended:
+                close(stored, choice, applied, now=uow.now)
                 uow.session.add(stored)
-                keep_operator(uow.session, home, operator_name(), actor=uow.actor, now=uow.now)
-            tell_owners(uow, owners_among(uow.session, taken.renamed), WayIn.NAME, by=uow.actor.id)
-            if taken.readdressed:
+                keep_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
+            tell_owners(uow, owners_among(uow.session, applied.renamed), WayIn.NAME, by=uow.actor.id)
+            if applied.readdressed:
                 settings = read_settings(signs=has_mail(read_settings()))
-                readdress(uow.session, taken.readdressed, now=uow.now, settings=settings)
-                note_addresses(uow, taken.readdressed, by=uow.actor.id)
-    return taken.proposal, taken, home
+                readdress(uow.session, applied.readdressed, now=uow.now, settings=settings)
+                note_addresses(uow, applied.readdressed, by=uow.actor.id)
+    return applied.proposal, applied, province_code
 
 
 def _read(session: Session, file: Path, province: str | None, choices: Choices, *, dry_run: bool) -> Parsed:
@@ -143,22 +163,22 @@ def _read(session: Session, file: Path, province: str | None, choices: Choices, 
         return read_rows(session, reader, cells, choices, office=province or "", dry_run=dry_run)
 
 
-def _province_of(read: StaffList) -> str:
+def _province_of(staff_list: StaffList) -> str:
     from workflows.organization.structure.office_names import province_named
 
-    home = province_named(line.unit for line in read.lines if line.unit)
-    if home is None:
+    province_code = province_named(line.unit for line in staff_list.lines if line.unit)
+    if province_code is None:
         raise click.UsageError("Expected a list whose offices name their province, but they do not: add --province.")
-    return home
+    return province_code
 
 
-def _write_returned(file: Path, found: Proposal) -> None:
+def _write_returned(file: Path, proposal: Proposal) -> None:
     from web.core.text.template_texts import language
     from web.organization.staffing.staff_import.labels import why_words
     from workflows.organization.staff_import.rejected_rows import as_workbook
 
-    reasons = {number: why_words(number, found) for number in found.whys}
-    file.write_bytes(as_workbook(found.lines, reasons, language=language()))
+    reasons = {number: why_words(number, proposal) for number in proposal.whys}
+    file.write_bytes(as_workbook(proposal.lines, reasons, language=language()))
 
 
 def _tell(found: Proposal, taken: Taken | None) -> None:
@@ -170,22 +190,22 @@ def _tell(found: Proposal, taken: Taken | None) -> None:
 
     roles = {number: position_words(term.position, found) for term in found.terms for number in term.lines}
     for number, line in enumerate(found.lines):
-        said = why_words(number, found) if number in found.whys else roles.get(number, line.position or "–")
-        say(f"{place_words(line.at)}: {STATES[found.states[number]]}: {written_name(line)}: {said}")
+        detail = why_words(number, found) if number in found.whys else roles.get(number, line.position or "–")
+        say(f"{place_words(line.at)}: {STATES[found.states[number]]}: {written_name(line)}: {detail}")
     for office in found.offices:
         say(f"+ {office.name}")
     for term in found.appointed:
         say(f"+ {position_words(term.position, found)}: {term.who.name}")
-    for asked in found.vacancies:
-        say(f"? {question_words(asked, found)} (--{asked.asked} NAME)")
-    counts = ", ".join(f"{words} {found.counts[state]}" for state, words in STATES.items() if found.counts[state])
+    for question in found.vacancies:
+        say(f"? {question_words(question, found)} (--{question.asked} NAME)")
+    counts = ", ".join(f"{label} {found.counts[state]}" for state, label in STATES.items() if found.counts[state])
     say(counts if taken else " · ".join((counts, _("Nothing has been changed."))))
 
 
-def _as_json(found: Proposal, province: str, *, done: bool) -> Mapping[str, object]:
+def _as_json(proposal: Proposal, province: str, *, done: bool) -> Mapping[str, object]:
     from workflows.organization.roles import split_group
 
-    places = {number: split_group(term.position) for term in found.terms for number in term.lines}
+    positions = {number: split_group(term.position) for term in proposal.terms for number in term.lines}
     return {
         "province": province,
         "done": done,
@@ -193,23 +213,27 @@ def _as_json(found: Proposal, province: str, *, done: bool) -> Mapping[str, obje
             {
                 "at": {"sheet": line.at.sheet, "row": line.at.row},
                 "name": line.name,
-                "state": str(found.states[number]),
-                "role": places[number][0] if number in places else None,
-                "office": found.names[places[number][1]] if number in places else None,
-                "reason": _reason(found, number),
+                "state": str(proposal.states[number]),
+                "role": positions[number][0] if number in positions else None,
+                "office": proposal.names[positions[number][1]] if number in positions else None,
+                "reason": _reason(proposal, number),
             }
-            for number, line in enumerate(found.lines)
+            for number, line in enumerate(proposal.lines)
         ],
-        "offices": [{"name": office.name, "kind": str(office.kind)} for office in found.offices],
-        "gone": [{"person": one.person, "position": one.position} for one in found.gone],
-        "appointed": [{"name": term.who.name, "position": term.position} for term in found.appointed],
+        "offices": [{"name": office.name, "kind": str(office.kind)} for office in proposal.offices],
+        "gone": [{"person": appointment.person, "position": appointment.position} for appointment in proposal.gone],
+        "appointed": [{"name": term.who.name, "position": term.position} for term in proposal.appointed],
         "vacant": [
-            {"role": role, "office": found.names[office]}
-            for role, office in (split_group(asked.words) for asked in found.vacancies)
+            {"role": role, "office": proposal.names[office]}
+            for role, office in (split_group(question.words) for question in proposal.vacancies)
         ],
     }
 
 
-def _reason(found: Proposal, number: int) -> Mapping[str, object] | None:
-    why = found.whys.get(number)
-    return {"code": str(why.reason), "field": why.field or None, "text": why.text or None} if why else None
+def _reason(proposal: Proposal, number: int) -> Mapping[str, object] | None:
+    rejection = proposal.whys.get(number)
+    return (
+        {"code": str(rejection.reason), "field": rejection.field or None, "text": rejection.text or None}
+        if rejection
+        else None
+    )

@@ -17,7 +17,7 @@ from workflows.organization.staff_import.secretary import SECRETARY
 
 
 def at_terminal() -> bool:
-    """Tell whether somebody can read a question and type its answer."""
+    """Return whether standard input and output are a terminal, so that the command can prompt."""
     return sys.stdin.isatty() and sys.stdout.isatty()
 
 
@@ -41,15 +41,17 @@ class Flags:
         if self.secretary is not None:
             answers[SECRETARY] = _secretary(self.secretary, compare(choice))
         while self.prompts:
-            found = compare(choice)
-            asked = next((one for one in found.vacancies if not one.answer and len(one.options) > 1), None)
-            if asked is None:
+            proposal = compare(choice)
+            question = next(
+                (vacancy for vacancy in proposal.vacancies if not vacancy.answer and len(vacancy.options) > 1), None
+            )
+            if question is None:
                 break
-            click.echo(question_words(asked, found))
-            for number, option in enumerate(asked.options, 1):
-                click.echo(f"{number:4}. {option_words(option, found, asked.asked)}")
-            last = len(asked.options)
-            answers[asked.key] = asked.options[click.prompt("#", type=click.IntRange(1, last), default=last) - 1]
+            click.echo(question_words(question, proposal))
+            for number, option in enumerate(question.options, 1):
+                click.echo(f"{number:4}. {option_words(option, proposal, question.asked)}")
+            last = len(question.options)
+            answers[question.key] = question.options[click.prompt("#", type=click.IntRange(1, last), default=last) - 1]
         return choice
 
 
@@ -59,8 +61,9 @@ def _matching(name: str, lines: Sequence[StaffLine]) -> list[int]:
 
 
 def _lines_of(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
+    """Return the row indexes of the person whom a flag names, or fail unless exactly one person matches."""
     numbers = _matching(name, lines)
-    count = len({(name_key(lines[one].name), lines[one].email or lines[one].unit) for one in numbers})
+    count = len({(name_key(lines[number].name), lines[number].email or lines[number].unit) for number in numbers})
     if count != 1:
         raise click.BadParameter(
             f"Expected one person of the list, but {name!r} matches {count}. Give the full name or the email address.",
@@ -69,17 +72,19 @@ def _lines_of(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
     return numbers
 
 
-def _secretary(name: str, found: Proposal) -> str:
-    """Return the answer that appoints the named person; an empty one if the post is filled."""
-    numbers = {*_matching(name, found.lines)}
-    terms = [term for term in found.terms if not numbers.isdisjoint(term.who.lines)]
-    people = {person for person, known in found.known.items() if name_key(known) == name_key(name)}
+def _secretary(name: str, proposal: Proposal) -> str:
+    """Return the answer that appoints the named person as secretary, or an empty string if the post is filled."""
+    numbers = {*_matching(name, proposal.lines)}
+    terms = [term for term in proposal.terms if not numbers.isdisjoint(term.who.lines)]
+    people = {person for person, known_name in proposal.known.items() if name_key(known_name) == name_key(name)}
     people |= {term.who.person.id for term in terms if term.who.person}
-    named = {f"person:{person}" for person in people} | {f"line:{one}" for term in terms for one in term.lines}
-    if found.secretary is None:
+    matching_options = {f"person:{person}" for person in people} | {
+        f"line:{number}" for term in terms for number in term.lines
+    }
+    if proposal.secretary is None:
         click.echo("The committee already has a secretary, so --secretary changes nothing.", err=True)
         return ""
-    options = [option for option in found.secretary.options if option in named]
+    options = [option for option in proposal.secretary.options if option in matching_options]
     if len(options) != 1:
         raise click.BadParameter(
             f"Expected one person who is imported or has a role at the provincial office, but {name!r} matches"

@@ -54,9 +54,19 @@ def command() -> None:
 )
 @click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
 def register(
-    *, unit: str, period: str, approved_on: str, letter: str, projects: Path | None, indicators: Path | None,
-    book: Path | None, supersedes: str, as_json: bool, choices: Choices, choose_indicators: tuple[str, ...],
-) -> None:  # fmt: skip
+    *,
+    unit: str,
+    period: str,
+    approved_on: str,
+    letter: str,
+    projects: Path | None,
+    indicators: Path | None,
+    book: Path | None,
+    supersedes: str,
+    as_json: bool,
+    choices: Choices,
+    choose_indicators: tuple[str, ...],
+) -> None:
     """Register and publish a plan that was approved on paper. Its content becomes read-only.
 
     The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
@@ -80,7 +90,7 @@ def register(
     paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
     answers = {
         ListKind.PROJECTS: choices,
-        ListKind.INDICATORS: dict(one.rpartition("=")[::2] for one in choose_indicators),
+        ListKind.INDICATORS: dict(assignment.rpartition("=")[::2] for assignment in choose_indicators),
     }
     files = {kind: _read(path, LARGEST)._replace(choices=answers[kind]) for kind, path in paths.items() if path}
     book_file = _read(book, settings.largest_file) if book else None
@@ -93,9 +103,14 @@ def register(
                 check_unit(read, read.actor, unit)
                 lists = read_lists(read.session, unit, years, files)
             registration = RegisterPlan(
-                unit=unit, period=years, approved_on=day, letter=tidy(letter), lists=lists, supersedes=supersedes,
+                unit=unit,
+                period=years,
+                approved_on=day,
+                letter=tidy(letter),
+                lists=lists,
+                supersedes=supersedes,
                 book=_store(book_file.name, book_file.data) if book_file else None,
-            )  # fmt: skip
+            )
             with engine.unit_of_work() as uow:
                 run_as_operator(uow, registration, operator=operator)
                 key = registered_for(uow.session, [unit])[0].document.plan_key
@@ -112,8 +127,8 @@ def register(
 
 def _date(text: str) -> dt.date:
     if text[:4].isdecimal() and int(text[:4]) in _BUDDHIST_YEARS:
-        meant = f"{to_common_year(int(text[:4]))}{text[4:]}"
-        message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {meant}."
+        suggestion = f"{to_common_year(int(text[:4]))}{text[4:]}"
+        message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {suggestion}."
         raise click.BadParameter(message, param_hint="--approved-on")
     try:
         return dt.date.fromisoformat(text)
@@ -148,6 +163,7 @@ def _store(name: str, data: bytes) -> Attachment:
 
 
 def _refusal(error: DomainError) -> click.ClickException:
+    """Print any open questions, and return an error that names the option to correct."""
     from web.plans.registration.labels import error_words
     from workflows.imports.errors import QuestionsOpen
 
@@ -160,6 +176,6 @@ def _refusal(error: DomainError) -> click.ClickException:
         click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
     load_error_messages()
-    words = error_words(error) if "file_name" in error.facts else error.message
+    message = error_words(error) if "file_name" in error.facts else error.message
     remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
-    return click.ClickException(f"{option}{words}{remedy} [{error.code}]")
+    return click.ClickException(f"{option}{message}{remedy} [{error.code}]")

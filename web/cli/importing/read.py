@@ -42,7 +42,7 @@ def command() -> None:
 
 
 def _kind(function: Callable[..., None]) -> click.Command:
-    """Make the command of a kind of list."""
+    """Register a subcommand that previews one kind of list, with the shared options."""
     function = choice_options(function)
     for option in (
         language_option,
@@ -55,18 +55,18 @@ def _kind(function: Callable[..., None]) -> click.Command:
 
 
 @_kind
-def staff(*, file: Path, province: str, **how: Any) -> None:
+def staff(*, file: Path, province: str, **options: Any) -> None:
     """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
     from workflows.organization.staff_import.reader import read_staff
 
     def read(content: bytes, choices: Choices) -> StaffList:
         return read_staff(content, province=province, name=file.name, choices=choices)
 
-    _tell("staff", file, province, read=read, fields=_person, show=_show_people, **how)
+    _tell("staff", file, province, read=read, fields=_person, show=_show_people, **options)
 
 
 @_kind
-def projects(*, file: Path, province: str, **how: Any) -> None:
+def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
     from workflows.organization.geography import provinces_around
     from workflows.plans.content.project_reader import read_projects
@@ -74,11 +74,11 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> ProjectList:
         return read_projects(content, province=province, members=provinces_around(province), choices=choices)
 
-    _tell("projects", file, province, read=read, fields=_project, show=show_projects, **how)
+    _tell("projects", file, province, read=read, fields=_project, show=show_projects, **options)
 
 
 @_kind
-def budget(*, file: Path, province: str, **how: Any) -> None:
+def budget(*, file: Path, province: str, **options: Any) -> None:
     """Preview the lines of a budget bill, act or allotment.
 
     Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
@@ -89,11 +89,11 @@ def budget(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_budget(content, province=province, choices=choices)
 
-    _tell("budget", file, province, read=read, fields=line_as_json, show=show_lines, **how)
+    _tell("budget", file, province, read=read, fields=line_as_json, show=show_lines, **options)
 
 
 @_kind
-def progress(*, file: Path, province: str, **how: Any) -> None:
+def progress(*, file: Path, province: str, **options: Any) -> None:
     """Preview an office's sheet of spending and progress by project.
 
     JSON amounts are in satang. The field `committed` is as written, and `unpaid` is its part that is not yet paid.
@@ -104,11 +104,11 @@ def progress(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_progress(content, province=province, choices=choices)
 
-    _tell("progress", file, province, read=read, fields=line_as_json, show=show_lines, **how)
+    _tell("progress", file, province, read=read, fields=line_as_json, show=show_lines, **options)
 
 
 @_kind
-def indicators(*, file: Path, province: str, **how: Any) -> None:
+def indicators(*, file: Path, province: str, **options: Any) -> None:
     """Preview indicator values by area and year."""
     from web.core.text.imports.data_imports import example_sentence
     from workflows.data.imports.reader import read_indicators
@@ -118,16 +118,18 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> IndicatorList:
         return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
 
-    def examples(found: IndicatorList) -> list[Mapping[str, object]]:
-        tables = examples_of(found.lines, found.tables, provinces_around(province))
-        cells = ((one.cell, example_sentence(one)) for table in tables for one in table.examples)
+    def examples(parsed: IndicatorList) -> list[Mapping[str, object]]:
+        tables = examples_of(parsed.lines, parsed.tables, provinces_around(province))
+        cells = ((example.cell, example_sentence(example)) for table in tables for example in table.examples)
         return [{"sheet": cell.sheet, "cell": cell.address, "what": sentence} for cell, sentence in cells]
 
-    _tell("indicators", file, province, read=read, fields=_indicator, show=show_indicators, examples=examples, **how)
+    _tell(
+        "indicators", file, province, read=read, fields=_indicator, show=show_indicators, examples=examples, **options
+    )
 
 
 @_kind
-def opinions(*, file: Path, province: str, **how: Any) -> None:
+def opinions(*, file: Path, province: str, **options: Any) -> None:
     """Preview a list of opinions.
 
     Columns with people's names and personal numbers are discarded.
@@ -137,7 +139,7 @@ def opinions(*, file: Path, province: str, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> OpinionList:
         return read_opinions(content, choices=choices)
 
-    _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **how)
+    _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **options)
 
 
 @command.command()
@@ -146,7 +148,7 @@ def opinions(*, file: Path, province: str, **how: Any) -> None:
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
 @choice_options
-def holidays(*, file: Path, province: str | None, **how: Any) -> None:
+def holidays(*, file: Path, province: str | None, **options: Any) -> None:
     """Preview a holiday list or an iCalendar file."""
     from web.cli.importing.read_holidays import holiday_as_json, show_holidays
     from web.core.text.areas import find_area
@@ -155,7 +157,7 @@ def holidays(*, file: Path, province: str | None, **how: Any) -> None:
     def read(content: bytes, choices: Choices) -> HolidayList:
         return read_holidays(content, area_of=find_area, area=province, choices=choices)
 
-    _tell("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **how)
+    _tell("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **options)
 
 
 @command.command()
@@ -174,15 +176,15 @@ def documents(*, file: Path, province: str | None, as_json: bool, language: str 
     from workflows.imports.readers.sheets import LARGEST
     from workflows.plans.content.document_reader.reader import read_text
 
-    about = {"kind": "documents", "province": province}
-    with speaking(language), file.open("rb") as given:
+    metadata = {"kind": "documents", "province": province}
+    with speaking(language), file.open("rb") as stream:
         try:
-            text = read_text(given.read(LARGEST + 1))
+            text = read_text(stream.read(LARGEST + 1))
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            say_json({**about, "outcome": "read", **as_compared(text)})
+            say_json({**metadata, "outcome": "read", **as_compared(text)})
         else:
             show_text(text)
 
@@ -200,17 +202,17 @@ def spending(*, file: Path, province: str | None, as_json: bool, language: str |
     from workflows.imports.readers.errors import FileUnreadable
     from workflows.imports.readers.formats.format_detection import load_file
 
-    about = {"kind": "spending", "province": province}
+    metadata = {"kind": "spending", "province": province}
     with speaking(language):
         try:
-            found = read_spending(load_file(file))
+            parsed = read_spending(load_file(file))
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            say_json({**about, "outcome": "read", **file_as_json(found)})
+            say_json({**metadata, "outcome": "read", **file_as_json(parsed)})
         else:
-            show_file(found)
+            show_file(parsed)
 
 
 def _tell(
@@ -228,6 +230,7 @@ def _tell(
     as_json: bool,
     language: str | None,
 ) -> None:
+    """Read a list and print it. `fields` converts a row to JSON, and `show` prints the rows as a table."""
     from web.cli.importing.read_interpretation import show_interpretation
     from web.core.text.imports.spreadsheets import refusal_words
     from workflows.imports.readers.errors import FileUnreadable
@@ -236,31 +239,31 @@ def _tell(
 
     if province is not None:
         areas_of_code(province)
-    about = {"kind": kind, "province": province}
+    metadata = {"kind": kind, "province": province}
     with speaking(language):
         try:
-            found = read(load_file(file), choices)
+            parsed = read(load_file(file), choices)
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
-            shown = {"examples": examples(found)} if examples else {}
+            rows = [{"at": _at(line.at), **fields(line)} for line in parsed.lines]
+            example_fields = {"examples": examples(parsed)} if examples else {}
             say_json(
                 {
-                    **about,
+                    **metadata,
                     "outcome": "read",
-                    **shown,
+                    **example_fields,
                     "rows": rows,
-                    **_explained(found.findings, found.interpretation, kind),
+                    **_explained(parsed.findings, parsed.interpretation, kind),
                 }
             )
         else:
-            for example in examples(found) if examples else ():
+            for example in examples(parsed) if examples else ():
                 say(f"{example['what']} ({example['cell']})")
-            show(found.lines)
-            show_findings(len(found.lines), found.findings)
-            show_interpretation(found.interpretation, kind)
+            show(parsed.lines)
+            show_findings(len(parsed.lines), parsed.findings)
+            show_interpretation(parsed.interpretation, kind)
 
 
 def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind: str) -> Mapping[str, object]:
@@ -269,23 +272,26 @@ def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind
     from workflows.imports.readers.pipeline.driver import question_finding
 
     questions = [
-        {**finding_as_json(question_finding(one)), **question_as_json(one, kind)} for one in interpretation.questions
+        {**finding_as_json(question_finding(question)), **question_as_json(question, kind)}
+        for question in interpretation.questions
     ]
     return {
-        "findings": [*findings_as_json(one for one in findings if one.code != "question"), *questions],
+        "findings": [*findings_as_json(finding for finding in findings if finding.code != "question"), *questions],
         "interpretation": interpretation_as_json(interpretation, kind),
     }
 
 
-def _refuse(error: FileUnreadable, says: Sequence[str], about: Mapping[str, object], *, as_json: bool) -> None:
-    guess, kind = error.interpretation, str(about["kind"])
+def _refuse(error: FileUnreadable, messages: Sequence[str], metadata: Mapping[str, object], *, as_json: bool) -> None:
+    interpretation, kind = error.interpretation, str(metadata["kind"])
     if as_json:
-        explained = _explained((), guess, kind) if guess else {"findings": []}
-        refusal = {"reason": str(error.reason), "says": says}
-        say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
+        explained = _explained((), interpretation, kind) if interpretation else {"findings": []}
+        refusal = {"reason": str(error.reason), "says": messages}
+        say_json({**metadata, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
     else:
-        questions = [line for one in (guess.questions if guess else ()) for line in question_lines(one, kind)]
-        click.echo("\n".join([*says, *questions]), err=True)
+        questions = [
+            line for one in (interpretation.questions if interpretation else ()) for line in question_lines(one, kind)
+        ]
+        click.echo("\n".join([*messages, *questions]), err=True)
 
 
 def _show_people(lines: Sequence[StaffLine]) -> None:
@@ -293,8 +299,8 @@ def _show_people(lines: Sequence[StaffLine]) -> None:
 
     from web.core.text.imports.spreadsheets import FIELDS
 
-    heads = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
-    table("", heads, [[cell or "" for cell in (row_label(line.at), *_person(line).values())] for line in lines])
+    headings = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
+    table("", headings, [[cell or "" for cell in (row_label(line.at), *_person(line).values())] for line in lines])
 
 
 def _show_opinions(lines: Sequence[OpinionLine]) -> None:
@@ -304,14 +310,14 @@ def _show_opinions(lines: Sequence[OpinionLine]) -> None:
     from web.core.text.labels import SECTORS, WAYS
 
     def cells(line: OpinionLine) -> list[object]:
-        said = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
-        return [row_label(line.at), *(cell or "" for cell in said.values())]
+        fields = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
+        return [row_label(line.at), *(cell or "" for cell in fields.values())]
 
     table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
 
 
 def show_findings(count: int, findings: Sequence[Finding]) -> None:
-    """Tell how many lines were read, and what is odd about them."""
+    """Print the number of rows that were read, and the warnings about them."""
     from flask_babel import gettext as _
 
     from web.core.text.imports.causes import notices
@@ -322,7 +328,7 @@ def show_findings(count: int, findings: Sequence[Finding]) -> None:
 
 
 def _person(line: StaffLine) -> Mapping[str, str | None]:
-    """Return a line in the form in which lists are compared: digits 0 to 9, dates in the common era."""
+    """Return a staff row in normalised form, with Arabic digits and Common Era dates."""
     texts = {"title": line.title, "name": line.name, "position": line.position, "unit": line.unit, "email": line.email}
     return {
         **_compared(texts),
@@ -343,8 +349,8 @@ def _project(line: ProjectLine) -> Mapping[str, object]:
 def _indicator(line: IndicatorLine) -> Mapping[str, object]:
     return {
         **_compared({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
-        "values": {one.period.text: _number(one.value) for one in line.in_order()},
-        "status": {one.period.text: "provisional" for one in line.in_order() if one.is_provisional},
+        "values": {figure.period.text: _number(figure.value) for figure in line.in_order()},
+        "status": {figure.period.text: "provisional" for figure in line.in_order() if figure.is_provisional},
         **_compared({"name": line.name, "source": line.source}),
         "dimensions": _compared(line.dimensions),
         "level": line.location.level,
@@ -361,7 +367,7 @@ def _opinion(line: OpinionLine) -> Mapping[str, str | None]:
 
 
 def _number(value: Decimal | None) -> int | float | None:
-    """Return a value as a number of JSON, which keeps its 15 digits."""
+    """Convert a value to a JSON number, which preserves 15 significant digits."""
     if value is None:
         return None
     return int(value) if value == int(value) else float(value)
@@ -374,7 +380,7 @@ def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
 
 
 def findings_as_json(findings: Iterable[Finding]) -> list[Mapping[str, object]]:
-    """Return one entry for each cause."""
+    """Return the findings for JSON output, with one entry for each cause."""
     from web.core.text.imports.causes import cause_as_json, cause_words
     from workflows.imports.readers.causes import by_cause
 
@@ -382,10 +388,10 @@ def findings_as_json(findings: Iterable[Finding]) -> list[Mapping[str, object]]:
 
 
 def finding_as_json(finding: Finding) -> Mapping[str, object]:
-    """Return what is odd about a list, for machines."""
+    """Return one finding about a list for JSON output."""
     from web.core.text.imports.spreadsheets import finding_words
 
-    told = {
+    details = {
         "at": _at(finding.at),
         "other": _at(finding.other),
         "sheet": finding.sheet,
@@ -397,7 +403,7 @@ def finding_as_json(finding: Finding) -> Mapping[str, object]:
     }
     return {
         "code": str(finding.code),
-        **{key: value for key, value in told.items() if value is not None},
+        **{key: value for key, value in details.items() if value is not None},
         "what": finding_words(finding),
     }
 
@@ -420,8 +426,8 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
         + [format_baht(amount) for amount in (*map(line.money.get, years), line.total)]
         for line in lines
     ]
-    heads = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
-    table("", list(map(str, heads)), rows, right=money)
+    headings = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
+    table("", list(map(str, headings)), rows, right=money)
 
 
 def show_indicators(lines: Sequence[IndicatorLine]) -> None:
@@ -430,7 +436,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
 
     from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, period_words
 
-    def value(figure: Figure | None) -> str:
+    def format_figure(figure: Figure | None) -> str:
         if figure is None or figure.value is None:
             return ""
         return f"{format_trimmed(figure.value)}{'*' if figure.is_provisional else ''}"
@@ -438,12 +444,12 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     periods = sorted({period for line in lines for period in line.figures})
     rows = [
         [row_label(line.at), line.measure or "", line.unit or "", line.area or line.place or ""]
-        + [value(line.figures.get(period)) for period in periods]
+        + [format_figure(line.figures.get(period)) for period in periods]
         for line in lines
     ]
     labels = [period_words(period.text) for period in periods]
-    heads = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
-    table("", list(map(str, heads)), rows, right=labels)
+    headings = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
+    table("", list(map(str, headings)), rows, right=labels)
     if any(figure.is_provisional for line in lines for figure in line.figures.values()):
         say(_("* provisional"))
 

@@ -22,6 +22,6 @@ def line_as_json(line: BudgetLine) -> Mapping[str, object]:
 def show_lines(lines: Sequence[BudgetLine]) -> None:
     """Print the lines and their total."""
     headings = [_("Row"), _("Baht"), _("Expense category"), _("Budget line")]
-    rows = [[place_words(one.at), format_baht(one.amount), one.category, one.text] for one in lines]
+    rows = [[place_words(line.at), format_baht(line.amount), line.category, line.text] for line in lines]
     total = format_baht(sum(line.amount for line in lines))
     table("", headings, [*rows, [_("Total"), total, "", ""]], right=headings[1:2])

@@ -1,4 +1,4 @@
-"""What `saanphaen read documents` tells of a text, to people and to machines."""
+"""Prints the output of `saanphaen read documents` as text or JSON."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from workflows.imports.readers.formats.docx.passages import Note, Passage, Shape
 
 
 def show_text(text: Text) -> None:
-    """Tell a passage a line, a heading after as many `#` as its level, and then the notes."""
-    for one in text.passages:
-        mark = "#" * one.level or one.label or "-" * (one.shape is Shape.ITEM)
-        for line in one.lines or [" ".join(f"{mark} {one.text}".split())]:
-            say("  " * one.form.level + line)
-        for footnote in _texts(one, "footnote"):
+    """Print each passage on its own line, marking headings with one `#` per level, and then the warnings."""
+    for passage in text.passages:
+        mark = "#" * passage.level or passage.label or "-" * (passage.shape is Shape.ITEM)
+        for line in passage.lines or [" ".join(f"{mark} {passage.text}".split())]:
+            say("  " * passage.form.level + line)
+        for footnote in _texts(passage, "footnote"):
             say(f"  ^ {footnote}")
-        for link in _texts(one, "link"):
+        for link in _texts(passage, "link"):
             say(f"  → {link}")
-    for words in notices_of(text):
-        say(f"! {words}")
+    for notice in notices_of(text):
+        say(f"! {notice}")
 
 
 def as_compared(text: Text) -> Mapping[str, object]:
-    """Return a text in the form in which what was read is compared: one blank for each gap, digits 0 to 9."""
+    """Return a document for JSON output, normalised to single spaces and Arabic digits."""
     findings = [
         cause_as_json(list(map(note_as_json, cause)), cause_words(cause, text)) for cause in notes_by_cause(text.notes)
     ]
@@ -36,22 +36,31 @@ def as_compared(text: Text) -> Mapping[str, object]:
 
 
 def note_as_json(note: Note) -> Mapping[str, object]:
-    """Return what is odd about a document, for machines."""
-    at = {"block": note.block} if note.table is None else {"table": note.table, "row": note.row}
-    told = {"text": note.text, "difference": note.difference, "column": note.column, "count": note.count}
-    return {"code": note.code, "at": at, **{key: one for key, one in told.items() if one}, "what": note_words(note)}
+    """Return one warning about a document for JSON output."""
+    location = {"block": note.block} if note.table is None else {"table": note.table, "row": note.row}
+    details = {"text": note.text, "difference": note.difference, "column": note.column, "count": note.count}
+    return {
+        "code": note.code,
+        "at": location,
+        **{key: value for key, value in details.items() if value},
+        "what": note_words(note),
+    }
 
 
-def _row(one: Passage) -> Mapping[str, object]:
-    extras = {f"{role}s": found for role in ("footnote", "link") if (found := _texts(one, role))}
-    if one.shape is Shape.TABLE:
-        cells = [[canonical(one_line(cell)) for cell in row] for row in one.cells]
-        return {"kind": one.shape, "header_rows": one.header_rows, "cells": cells, **extras}
-    told = {"level": one.level, "label": canonical(one.label), "depth": one.form.level, **extras}
-    return {"kind": one.shape, **{key: value for key, value in told.items() if value}, "text": canonical(one.text)}
+def _row(passage: Passage) -> Mapping[str, object]:
+    extras = {f"{role}s": role_texts for role in ("footnote", "link") if (role_texts := _texts(passage, role))}
+    if passage.shape is Shape.TABLE:
+        cells = [[canonical(one_line(cell)) for cell in row] for row in passage.cells]
+        return {"kind": passage.shape, "header_rows": passage.header_rows, "cells": cells, **extras}
+    details = {"level": passage.level, "label": canonical(passage.label), "depth": passage.form.level, **extras}
+    return {
+        "kind": passage.shape,
+        **{key: value for key, value in details.items() if value},
+        "text": canonical(passage.text),
+    }
 
 
-def _texts(one: Passage, role: str) -> list[str]:
+def _texts(passage: Passage, role: str) -> list[str]:
     return list(
-        dict.fromkeys(text.text for block, _label in one.blocks() for text in texts(block) if text.role == role)
+        dict.fromkeys(text.text for block, _label in passage.blocks() for text in texts(block) if text.role == role)
     )

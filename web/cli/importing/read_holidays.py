@@ -12,7 +12,7 @@ from workflows.deadlines.holidays.imports import ReadLine
 
 
 def holiday_as_json(line: ReadLine) -> Mapping[str, str | None]:
-    """Return one day, or a row that gives none."""
+    """Return a row for JSON output. Its holiday fields are None if it contains no holiday."""
     values = {name: getattr(line.holiday, name, None) for name in ("date", "name", "kind", "area", "source")}
     values |= {"trouble": line.trouble, "text": line.text}
     return {name: str(value) if value else None for name, value in values.items()}
@@ -22,8 +22,8 @@ def show_holidays(lines: Sequence[ReadLine]) -> None:
     """Print the days as a table."""
 
     def cells(line: ReadLine) -> list[str]:
-        day = line.holiday
-        values = [str(day.date), day.name, day.area] if day else ["", line.text, ""]
+        holiday = line.holiday
+        values = [str(holiday.date), holiday.name, holiday.area] if holiday else ["", line.text, ""]
         return [place_words(line.at), *values, (line.trouble or "").replace("_", " ")]
 
     table("", [_("Row"), _("Date"), _("Name"), _("Area code"), _("Remark")], map(cells, lines))

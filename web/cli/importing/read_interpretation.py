@@ -46,37 +46,37 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
 def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping[str, object]:
     """Return the `interpretation` field."""
     rows: dict[str | None, dict[str, list[int]]] = {}
-    for at, role in sorted(interpretation.roles.items(), key=lambda item: item[0].row):
-        rows.setdefault(at.sheet, {one: [] for one in RowRole})[role].append(at.row)
+    for place, role in sorted(interpretation.roles.items(), key=lambda place_and_role: place_and_role[0].row):
+        rows.setdefault(place.sheet, {row_role: [] for row_role in RowRole})[role].append(place.row)
     return {
         **_outcome(interpretation.outcome),
         "tables": [
             {
-                "sheet": one.sheet,
-                "range": f"{letters(one.range.first_column)}{one.range.first_row}:"
-                f"{letters(one.range.last_column)}{one.range.last_row}",
-                "header_rows": list(one.header_rows),
-                "columns": {letters(at): choice.value for at, choice in one.columns.items()},
+                "sheet": table_layout.sheet,
+                "range": f"{letters(table_layout.range.first_column)}{table_layout.range.first_row}:"
+                f"{letters(table_layout.range.last_column)}{table_layout.range.last_row}",
+                "header_rows": list(table_layout.header_rows),
+                "columns": {letters(column): choice.value for column, choice in table_layout.columns.items()},
             }
-            for one in interpretation.tables
+            for table_layout in interpretation.tables
         ],
         "choices": [
-            {"key": one.key, "value": one.value, "origin": one.origin, "source": _source(one.source)}
-            for one in interpretation.choices
+            {"key": choice.key, "value": choice.value, "origin": choice.origin, "source": _source(choice.source)}
+            for choice in interpretation.choices
         ],
         "roles": [{"sheet": sheet, **roles} for sheet, roles in rows.items()],
         "checks": [
             {
-                "kind": one.kind,
-                "source": _source(one.source),
-                "stated": _number(one.stated),
-                "read": _number(one.read),
-                "agrees": one.agrees,
-                "partial": one.is_partial,
+                "kind": check.kind,
+                "source": _source(check.source),
+                "stated": _number(check.stated),
+                "read": _number(check.read),
+                "agrees": check.agrees,
+                "partial": check.is_partial,
             }
-            for one in interpretation.checks
+            for check in interpretation.checks
         ],
-        "questions": [question_as_json(one, kind) for one in interpretation.questions],
+        "questions": [question_as_json(question, kind) for question in interpretation.questions],
     }
 
 

@@ -36,11 +36,11 @@ def show_lines(lines: Sequence[ProgressLine]) -> None:
     ]
     rows = [
         [
-            place_words(one.at),
-            *map(format_baht, (one.allotted, one.unpaid, one.paid)),
-            "" if one.progress is None else format_trimmed(one.progress),
-            one.title,
+            place_words(line.at),
+            *map(format_baht, (line.allotted, line.unpaid, line.paid)),
+            "" if line.progress is None else format_trimmed(line.progress),
+            line.title,
         ]
-        for one in lines
+        for line in lines
     ]
     table("", headings, rows, right=headings[1:5])

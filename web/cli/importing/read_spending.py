@@ -33,7 +33,7 @@ def file_as_json(file: SpendingFile) -> Mapping[str, object]:
 def show_file(file: SpendingFile) -> None:
     """Print the units, their total and the warnings."""
     headings = [_("Province or cluster"), _("Budget"), _("Committed, not yet paid"), _("Paid")]
-    rows = [[area_name(one.unit), *map(format_baht, one.amounts["all"])] for one in file.lines]
+    rows = [[area_name(line.unit), *map(format_baht, line.amounts["all"])] for line in file.lines]
     table("", headings, [*rows, [_("Total"), *map(format_baht, _total(file))]], right=headings[1:])
     if file.as_of:
         say(_("Amounts in baht, as of %(date)s.", date=short_date(file.as_of)))
@@ -43,9 +43,9 @@ def show_file(file: SpendingFile) -> None:
 
 def _line_as_json(line: SpendingLine) -> Mapping[str, object]:
     parts = {expense: dict(zip(AMOUNTS, amounts, strict=True)) for expense, amounts in line.amounts.items()}
-    at = {"sheet": line.at.sheet, "row": line.at.row}
+    location = {"sheet": line.at.sheet, "row": line.at.row}
     return {
-        "at": at,
+        "at": location,
         "unit": line.unit,
         **parts["all"],
         "current": parts.get("current"),
@@ -54,4 +54,4 @@ def _line_as_json(line: SpendingLine) -> Mapping[str, object]:
 
 
 def _total(file: SpendingFile) -> list[int]:
-    return [sum(column) for column in zip(*(one.amounts["all"] for one in file.lines), strict=True)]
+    return [sum(column) for column in zip(*(line.amounts["all"] for line in file.lines), strict=True)]

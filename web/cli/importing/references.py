@@ -74,22 +74,22 @@ def import_(
             check_heading(read.session, heading)
             parsed = reader.read_json(file.name, content)
             parsed = parsed or read_rows(read.session, reader, open_file(content), choices, dry_run=dry_run)
-        listed = load_tree(parsed.content)
-        for notice in notices(listed.findings):
+        parsed_tree = load_tree(parsed.content)
+        for notice in notices(parsed_tree.findings):
             click.echo(notice, err=True)
         if dry_run:
-            for node in listed.nodes:
+            for node in parsed_tree.nodes:
                 say(" · ".join(filter(None, (node.code, node.name, node.parent and f"below {node.parent}", node.kpi))))
             say("Nothing has been changed.")
             return
         with engine.unit_of_work() as uow:
             stored = begin_import(uow, ImportKind.REFERENCES, "", file, parsed)
-            done = apply_tree(uow, stored)
-            if done.is_new:
+            result = apply_tree(uow, stored)
+            if result.is_new:
                 uow.session.add(stored)
-    say(f"Imported {done.nodes} nodes." if done.is_new else "This version is there already.")
-    if done.dropped:
-        say(f"Dropped {len(done.dropped)}: {', '.join(done.dropped[:_MOST_NAMED])}")
+    say(f"Imported {result.nodes} nodes." if result.is_new else "This version is there already.")
+    if result.dropped:
+        say(f"Dropped {len(result.dropped)}: {', '.join(result.dropped[:_MOST_NAMED])}")
 
 
 @command.command("list")
@@ -102,7 +102,8 @@ def list_() -> None:
 
     with opened() as engine, engine.reading() as read:
         built_in = [
-            (one.version, f" · built in, until {to_buddhist_year(one.last_year)}") for one in shipped_trees().values()
+            (tree.version, f" · built in, until {to_buddhist_year(tree.last_year)}")
+            for tree in shipped_trees().values()
         ]
         for one, note in (*built_in, *((one, "") for one in all_versions(read.session))):
             say(f"{one.code} · {one.area} · {to_buddhist_year(one.from_year)} · {one.title} · {one.source}{note}")

@@ -1,4 +1,4 @@
-"""The first administrator: a person of the organisation with an account, and a one-time link to its password."""
+"""Creates the first administrator, with an account and a one-time link for setting the password."""
 
 from __future__ import annotations
 
@@ -22,28 +22,28 @@ from workflows.organization.roles import ADMIN
 
 @dataclass(frozen=True, slots=True)
 class Newcomer:
-    """Who shall be the first."""
+    """The details of the first administrator."""
 
     name: str
-    email: str  # or nothing
+    email: str  # may be empty
     login: str
 
 
 def find_administrator(engine: ProcessEngine) -> str | None:
-    """Name an administrator who has an account, best one who has signed in; None where there is none yet."""
+    """Return the name of an administrator with an account, preferring one who has signed in, or None."""
     with engine.reading() as read:
-        found = _find(read)
-        return None if found is None else read.session.get_one(Person, found.person_id).name
+        account = _find(read)
+        return None if account is None else read.session.get_one(Person, account.person_id).name
 
 
 def make_administrator(engine: ProcessEngine, who: Newcomer) -> None:
     """Register a person, appoint them administrator and give them an account without a password.
 
     Raises:
-        InstallationRefused: There is an account of this name.
+        InstallationRefused: An account with this name exists.
     """
     with engine.unit_of_work() as uow:
-        if _find(uow) is not None:  # somebody was faster
+        if _find(uow) is not None:  # another process created an administrator in the meantime
             return
         if service.any_account(uow.session, login=who.login) is not None:
             raise InstallationRefused(f"Expected a new account, but {who.login!r} is there already: name another.")
@@ -54,30 +54,30 @@ def make_administrator(engine: ProcessEngine, who: Newcomer) -> None:
 
 
 def invite_administrator(engine: ProcessEngine, settings: Settings) -> Admission | None:
-    """Make a new link for an administrator who has never signed in; None where one has."""
+    """Create an invitation link for the administrator. Return None if there is none or one has signed in."""
     with engine.unit_of_work() as uow:
-        found = _find(uow)
-        if found is None or found.has_begun:
+        account = _find(uow)
+        if account is None or account.has_begun:
             return None
-        return admit(uow.session, [found], Purpose.INVITATION, now=uow.now, settings=settings)[0]
+        return admit(uow.session, [account], Purpose.INVITATION, now=uow.now, settings=settings)[0]
 
 
-def logins_of(engine: ProcessEngine, admitted: Admission) -> str:
-    """Return every name by which somebody signs in: the e-mail address where it is theirs alone, and the account's."""
+def logins_of(engine: ProcessEngine, admission: Admission) -> str:
+    """Describe the names with which a person signs in: the account name, and the email address if it is not shared."""
     with engine.reading() as read:
-        account = read.session.get_one(Account, admitted.account_id)
-        if account.login == admitted.login:
-            return admitted.login
-        return str(_("%(address)s or %(account)s", address=admitted.login, account=account.login))
+        account = read.session.get_one(Account, admission.account_id)
+        if account.login == admission.login:
+            return admission.login
+        return str(_("%(address)s or %(account)s", address=admission.login, account=account.login))
 
 
-def _find(work: UnitOfWork) -> Account | None:
-    """Find the account of an administrator: one that can be opened before one that cannot."""
+def _find(uow: UnitOfWork) -> Account | None:
+    """Find an administrator's account, preferring one that can already sign in."""
     query = (
         select(Account)
         .join(Holding, Holding.person_id == Account.person_id)
-        .where(Holding.position == ADMIN, covers(Holding, work.now), are_open(work.now))
+        .where(Holding.position == ADMIN, covers(Holding, uow.now), are_open(uow.now))
         .order_by(Account.has_begun.desc(), Account.id)
         .limit(1)
     )
-    return work.session.scalars(query).first()
+    return uow.session.scalars(query).first()

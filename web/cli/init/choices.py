@@ -1,4 +1,4 @@
-"""What an installation shall be like, and the settings that follow from it."""
+"""The operator's choices for a new installation, and the settings file that results from them."""
 
 from __future__ import annotations
 
@@ -20,8 +20,9 @@ _PORT: Final = 8000
 _HOST_SAID: Final = f"{PREFIX}HOST"
 _PORT_SAID: Final = f"{PREFIX}PORT"
 _MOST_TRIED: Final = 100
-_OF_THE_SYSTEM: Final = 1024  # ports below are root's
-_ANSWERED: Final = {"DATABASE_URL", "DATA_DIR", "SITE_URL", "SMTP_URL"}  # options, which win over the environment
+_OF_THE_SYSTEM: Final = 1024
+# for these, answers override the environment
+_ANSWERED: Final = {"DATABASE_URL", "DATA_DIR", "SITE_URL", "SMTP_URL"}
 _HEAD: Final = """\
 # Saanphaen: the settings of this installation. Its services and the command `saanphaen` read them here.
 # NAME=value, one a line; comments have lines of their own. docs/configuration.md tells what there is.
@@ -31,7 +32,7 @@ _HEAD: Final = """\
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Wishes:
-    """What was answered."""
+    """The answers to the questions of `saanphaen init`."""
 
     database_url: str = field(repr=False)
     data_dir: Path
@@ -45,79 +46,84 @@ class Wishes:
 
     @property
     def folders(self) -> list[Path]:
-        """Where the service writes: data, a database of SQLite that stands elsewhere, backups."""
+        """The folders to which the service writes data, a SQLite database and backups."""
         file = sqlite_file(self.database_url)
         folders = (self.data_dir, None if file is None else file.parent, self.backup_dir)
         return list(dict.fromkeys(folder for folder in folders if folder is not None))
 
     def with_database(self, url: str) -> Self:
-        """Return the same with another address of the database."""
+        """Return a copy with another database URL."""
         return replace(self, database_url=url)
 
 
-def settings_text(wishes: Wishes, *, audit_key: Path) -> str:
-    """Write the settings file, with a new secret key."""
-    host, port = place_to_listen(wishes.site_url)
+def settings_text(choices: Wishes, *, audit_key: Path) -> str:
+    """Return the text of the settings file, with a new secret key."""
+    host, port = place_to_listen(choices.site_url)
     values = {
-        "DATABASE_URL": wishes.database_url,
-        "DATA_DIR": str(wishes.data_dir),
-        "SITE_URL": wishes.site_url,
+        "DATABASE_URL": choices.database_url,
+        "DATA_DIR": str(choices.data_dir),
+        "SITE_URL": choices.site_url,
         "HOST": host,
         "PORT": str(port),
-        **({} if serves_itself(wishes.site_url) else {"TRUSTED_PROXIES": "1"}),
-        **({"COOKIE_SECURE": "1"} if wishes.site_url.startswith("https:") else {}),
-        **({"SMTP_URL": wishes.smtp_url, "MAIL_FROM": wishes.mail_from} if wishes.smtp_url else {}),
-        **({} if wishes.backup_dir is None else {"BACKUP_DIR": str(wishes.backup_dir)}),
+        **({} if serves_itself(choices.site_url) else {"TRUSTED_PROXIES": "1"}),
+        **({"COOKIE_SECURE": "1"} if choices.site_url.startswith("https:") else {}),
+        **({"SMTP_URL": choices.smtp_url, "MAIL_FROM": choices.mail_from} if choices.smtp_url else {}),
+        **({} if choices.backup_dir is None else {"BACKUP_DIR": str(choices.backup_dir)}),
         "SECRET_KEY": secrets.token_urlsafe(48),
         "AUDIT_KEY": str(audit_key),
     }
-    values |= {name: value for name, value in wishes.said.items() if name not in _ANSWERED}
+    values |= {name: value for name, value in choices.said.items() if name not in _ANSWERED}
     return _HEAD + "".join(f"{line_of(f'SAANPHAEN_{name}', value)}\n" for name, value in values.items())
 
 
 def said_in(environment: Mapping[str, str]) -> dict[str, str]:
-    """Return the settings of an environment as the file has them: whole paths, for services begin in another folder.
+    """Return the environment's settings in the form of the settings file.
+
+    Paths are made absolute, because the services start in another folder.
 
     Raises:
-        SettingsError: One of them is unknown, or cannot be used.
+        SettingsError: A setting is unknown or invalid.
     """
-    found = {name.upper(): value for name, value in read_variables(environment).items()}
+    parsed_settings = {name.upper(): value for name, value in read_variables(environment).items()}
     return {
         name: str(value.absolute()) if isinstance(value, Path) else environment[PREFIX + name]
-        for name, value in found.items()
+        for name, value in parsed_settings.items()
         if PREFIX + name in environment
     }
 
 
 def usual_site() -> str:
-    """Return an address that works at once on this machine."""
+    """Return a site URL that works on this machine without further set-up."""
     return f"http://127.0.0.1:{os.environ.get(_PORT_SAID) or free_port()}"
 
 
 def serves_itself(site_url: str) -> bool:
-    """Tell whether people reach the pages without a proxy before them: `http://` with a port that is not root's."""
+    """Return whether a site URL implies no reverse proxy, because it is `http://` on an unprivileged port."""
     parts = urlsplit(site_url)
     return parts.scheme == "http" and (parts.port or 0) >= _OF_THE_SYSTEM
 
 
 def place_to_listen(site_url: str) -> tuple[str, int]:
-    """Return where `saanphaen serve` listens for a site: where the environment says, else behind a proxy here only."""
+    """Return the host and port on which `saanphaen serve` listens for a site URL.
+
+    The environment takes precedence. Behind a proxy, the default is the loopback interface.
+    """
     parts = urlsplit(site_url)
     host, port = "127.0.0.1", 0
     if serves_itself(site_url):
-        host = host if is_this_machine(parts.hostname or "") else "0.0.0.0"  # noqa: S104 - as the address asks
+        host = host if is_this_machine(parts.hostname or "") else "0.0.0.0"  # noqa: S104 - the URL is public
         port = parts.port or _PORT
     return os.environ.get(_HOST_SAID) or host, int(os.environ.get(_PORT_SAID) or port or free_port())
 
 
 def free_port() -> int:
-    """Return the first port from the usual one on that nobody uses."""
+    """Return the first free port, starting from the default port."""
     ports = range(_PORT, _PORT + _MOST_TRIED)
     return next((port for port in ports if is_free("127.0.0.1", port)), _PORT)
 
 
 def is_free(host: str, port: int) -> bool:
-    """Tell whether nobody listens there."""
+    """Return whether a port can be bound."""
     with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:

@@ -1,4 +1,4 @@
-"""`saanphaen init`: from an empty machine to a running installation; run again it changes nothing that is there."""
+"""`saanphaen init`: set up an installation. Running it again keeps everything that exists."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def command(
     account: str | None,
     units: str | None,
     shown: str | None,
-    **given: str | None,
+    **flag_values: str | None,
 ) -> None:
     """Set up an installation: create the settings, keys, database and first administrator.
 
@@ -86,8 +86,8 @@ def command(
         return
     with speaking(language):
         try:
-            begin(path, Interview(given, asks=not yes), account=account, units=units)
-        except click.Abort as stopped:
+            begin(path, Interview(flag_values, asks=not yes), account=account, units=units)
+        except click.Abort as abort:
             if sys.stdin.isatty():
                 raise
-            raise click.ClickException("Expected answers, but nobody gives any: add --yes and options.") from stopped
+            raise click.ClickException("Expected answers, but nobody gives any: add --yes and options.") from abort

@@ -1,4 +1,7 @@
-"""The file for cron where systemd does not run: it keeps pages and worker running, makes backups, calls the doctor."""
+"""Generates the cron and logrotate files for machines without systemd.
+
+The cron file keeps the web server and the worker running, and schedules the backup and the health check.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +48,7 @@ _ROTATION: Final = """\
 
 @dataclass(frozen=True, slots=True)
 class OwnPlace:
-    """Who runs an installation in a folder of its own, and where its log and locks stand: it shares none."""
+    """The account of an installation other than the machine's default, and the folder for its log and locks."""
 
     account: str
     group: str
@@ -53,21 +56,21 @@ class OwnPlace:
 
 
 def cron_file(settings: Path, zone: dt.tzinfo | None = None, *, own: OwnPlace | None = None) -> str:
-    """Return the text of the file; in its commands a bare `%` would end the line.
+    """Return the text of the cron file.
 
     Args:
         settings: The settings file.
-        zone: Of the machine's clock; that of this one, unless given. Cron knows no other.
-        own: Of an installation that is not the machine's.
+        zone: The machine's time zone, which is the only one that cron uses. The default is the local zone.
+        own: The account and folder, if this is not the machine's default installation.
     """
-    run = Path("/run") if own is None else own.folder
+    lock_folder = Path("/run") if own is None else own.folder
     return _TEXT.format(
         head=_OF_THE_MACHINE if own is None else _OF_A_FOLDER.format(file=cron_file_of(settings)),
         account="root" if own is None else own.account,
         unless=UNLESS_SYSTEMD if own is None else "",
-        stopped=_written(run / "saanphaen.stopped"),
-        web=_written(run / "saanphaen-web.lock"),
-        worker=_written(run / "saanphaen-worker.lock"),
+        stopped=_written(lock_folder / "saanphaen.stopped"),
+        web=_written(lock_folder / "saanphaen-web.lock"),
+        worker=_written(lock_folder / "saanphaen-worker.lock"),
         program=_written(*program_of(settings)),
         log=_written(_log_of(own)),
         backup=BACKUP_AT,
@@ -77,30 +80,31 @@ def cron_file(settings: Path, zone: dt.tzinfo | None = None, *, own: OwnPlace | 
     )
 
 
-def _written(*words: str | Path) -> str:
-    return shlex.join(map(str, words)).replace("%", r"\%")
+def _written(*arguments: str | Path) -> str:
+    """Quote shell arguments for a cron line, in which an unescaped `%` would end the command."""
+    return shlex.join(map(str, arguments)).replace("%", r"\%")
 
 
-def _log_of(own: OwnPlace | None) -> Path:
-    return (Path("/var/log") if own is None else own.folder) / "saanphaen.log"
+def _log_of(standalone: OwnPlace | None) -> Path:
+    return (Path("/var/log") if standalone is None else standalone.folder) / "saanphaen.log"
 
 
 def _on_the_clock(time: str, zone: dt.tzinfo | None) -> str:
-    """Return minute and hour of a time in Thailand, as cron has them."""
+    """Convert a time of day in Thailand to cron's minute and hour fields in the machine's time zone."""
     hour, minute = map(int, time.split(":"))
-    there = SystemClock().now().astimezone(BANGKOK).replace(hour=hour, minute=minute).astimezone(zone)
-    return f"{there.minute} {there.hour}"
+    local_time = SystemClock().now().astimezone(BANGKOK).replace(hour=hour, minute=minute).astimezone(zone)
+    return f"{local_time.minute} {local_time.hour}"
 
 
-def rotation_file(own: OwnPlace | None = None) -> str:
+def rotation_file(standalone: OwnPlace | None = None) -> str:
     """Return the text of the file for logrotate, which keeps the log from growing for ever."""
-    if own is None:
-        return _ROTATION.format(log=_log_of(own), rights="")
-    return _ROTATION.format(log=f'"{_log_of(own)}"', rights=f"\n    su {own.account} {own.group}")
+    if standalone is None:
+        return _ROTATION.format(log=_log_of(standalone), rights="")
+    return _ROTATION.format(log=f'"{_log_of(standalone)}"', rights=f"\n    su {standalone.account} {standalone.group}")
 
 
 def write_file(path: Path, text: str) -> bool:
-    """Write a file of these for all to read, unless it is there; tells whether it is new."""
+    """Write a world-readable file unless it exists, and return whether it was written."""
     if path.exists():
         return False
     path.write_text(text, "utf-8")

@@ -1,4 +1,4 @@
-"""The database of a new installation: looked at before anything is written, then brought up."""
+"""Checks the database of a new installation before anything is written, and then initialises it."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
 
 
 def ensure_fits(url: str) -> None:
-    """Refuse a database in which no installation may begin; an empty one, and one that has begun, are fine.
+    """Check that a database is empty or already belongs to a real installation.
 
     Raises:
-        InstallationRefused: It holds tables of others, or the demo made it.
-        DatabaseUnavailable: It is of another version, or its file may not be used.
-        DBAPIError: It does not answer, or lets nobody in.
+        InstallationRefused: The database is in memory, has another program's tables, or was created by the demo.
+        DatabaseUnavailable: The database has another schema version, or its file is not accessible.
+        DBAPIError: The server does not respond or denies access.
     """
     if not is_kept(url):
         raise InstallationRefused("Expected a database that is kept, but this one would live in memory only.")
@@ -35,11 +35,11 @@ def ensure_fits(url: str) -> None:
 
 @contextmanager
 def begun(url: str) -> Iterator[ProcessEngine]:
-    """Open the database; an empty one gets its tables, the country and its days off.
+    """Open the engine. In an empty database, first create the tables, the country's units and the holidays.
 
     Raises:
-        InstallationRefused: The demo made it.
-        DatabaseUnavailable: It is of another version, or does not answer.
+        InstallationRefused: The demo created the database.
+        DatabaseUnavailable: The database has another schema version or does not respond.
     """
     engine = open_engine(url)
     try:

@@ -1,4 +1,4 @@
-"""Why an installation cannot begin here, told so that an administrator can act on it."""
+"""The error that explains to the operator why an installation cannot be set up."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Folders, settings file and keys of an installation: made once, whole or not at all, for the service alone."""
+"""Creates an installation's folders, settings file and keys.
+
+Each is created only once and atomically, and only the service account may use it.
+"""
 
 from __future__ import annotations
 
@@ -25,36 +28,39 @@ _OURS: Final = re.compile(r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\
 
 
 def usual_account(settings: Path) -> str:
-    """Name the account of services whose files all are root's: only the machine's installation gets one of its own."""
+    """Return the service account to use when root owns all files.
+
+    Only the machine's default installation gets a dedicated account. Others run as root.
+    """
     return _USUAL_ACCOUNT if settings == MACHINE else getpwuid(0).pw_name
 
 
 def service_account(name: str, home: Path) -> struct_passwd:
-    """Return the account of the service; root makes it, where there is none yet.
+    """Return the service account, creating it if it does not exist.
 
     Raises:
-        InstallationRefused: There is none, and it cannot be made.
+        InstallationRefused: The account does not exist and cannot be created.
     """
-    found = account_named(name)
-    if found is not None:
-        return found
+    existing = account_named(name)
+    if existing is not None:
+        return existing
     program = next((path for path in ("/usr/sbin/useradd", "/sbin/useradd") if os.access(path, os.X_OK)), None)
     if program is None:
         raise InstallationRefused(f"Expected the account {name}, but there is none; name another by --account.")
     command = [program, "--system", "--user-group", "--home-dir", str(home), "--shell", "/usr/sbin/nologin", name]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)  # noqa: S603 - a program of the system
-    made = account_named(name)
-    if made is None:
-        raise InstallationRefused(f"Expected to make the account {name}, but: {' '.join(done.stderr.split())}")
-    return made
+    result = subprocess.run(command, capture_output=True, text=True, check=False)  # noqa: S603 - a program of the system
+    created = account_named(name)
+    if created is None:
+        raise InstallationRefused(f"Expected to make the account {name}, but: {' '.join(result.stderr.split())}")
+    return created
 
 
 def make_folder(path: Path, account: struct_passwd) -> None:
-    """Make a folder that only the service may enter; one that is there stays, if the service may write to it.
+    """Create a folder that only the service may enter. An existing folder is kept if the service can write to it.
 
     Raises:
-        InstallationRefused: It may not.
-        OSError: The folder cannot be made.
+        InstallationRefused: The service may not write to the existing folder.
+        OSError: The folder cannot be created.
     """
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -64,7 +70,7 @@ def make_folder(path: Path, account: struct_passwd) -> None:
 
 
 def ensure_usable(path: Path, account: struct_passwd) -> None:
-    """Refuse a folder that is there, but not for the service.
+    """Check that the service can use a folder, if the folder exists.
 
     Raises:
         InstallationRefused: The service may not write to it.
@@ -79,23 +85,24 @@ def ensure_usable(path: Path, account: struct_passwd) -> None:
 
 
 def take_over(path: Path, account: struct_passwd) -> bool:
-    """Give a file or folder that came back from another machine to the service; tells whether it was not the service's.
+    """Make the service the owner of a file or folder copied from another machine. Return whether that was done.
 
-    Only what is root's or nobody's is given, and of folders only those in which nothing but an installation stands.
+    This applies only to paths owned by root or by an unknown user ID, and only to folders that contain nothing but an
+    installation's files.
     """
     if os.geteuid() != 0 or account.pw_uid == 0 or not path.exists():
         return False
-    is_free = path.stat().st_uid == 0 or owner_of(path).isdigit()
-    if not is_free or (path.is_dir() and not all(_OURS.match(one.name) for one in path.iterdir())):
+    is_unclaimed = path.stat().st_uid == 0 or owner_of(path).isdigit()
+    if not is_unclaimed or (path.is_dir() and not all(_OURS.match(entry.name) for entry in path.iterdir())):
         return False
-    for one in (path, *path.rglob("*")):
-        os.chown(one, account.pw_uid, account.pw_gid, follow_symlinks=False)
+    for entry in (path, *path.rglob("*")):
+        os.chown(entry, account.pw_uid, account.pw_gid, follow_symlinks=False)
     path.chmod(_FOR_ITSELF if path.is_dir() else _SECRET)
     return True
 
 
 def is_there(path: Path) -> bool:
-    """Tell whether a file is there, also where one may not look."""
+    """Return whether a path exists. A path that this account may not inspect is assumed to exist."""
     try:
         path.stat()
     except (FileNotFoundError, NotADirectoryError):
@@ -106,12 +113,12 @@ def is_there(path: Path) -> bool:
 
 
 def ensure_place(path: Path) -> None:
-    """Refuse a new file that could not be written, before anything else is done.
+    """Check that a new file could be created at this path.
 
     Raises:
-        InstallationRefused: It could not.
+        InstallationRefused: The nearest existing parent folder is not writable.
     """
-    folder = next(place for place in path.absolute().parents if place.exists())
+    folder = next(parent for parent in path.absolute().parents if parent.exists())
     if not folder.is_dir() or not may(folder, os.W_OK | os.X_OK):
         remedy = ": run the command as root, or name a file of your own by `saanphaen --settings FILE init`"
         raise InstallationRefused(
@@ -120,11 +127,11 @@ def ensure_place(path: Path) -> None:
 
 
 def write_settings(path: Path, text: str, account: struct_passwd) -> None:
-    """Write the settings file; one that is there already is never overwritten.
+    """Write the settings file, without ever overwriting an existing one.
 
     Raises:
-        FileExistsError: There is one.
-        OSError: The disk is full, or the like; nothing is left then.
+        FileExistsError: The file exists.
+        OSError: Writing failed, for example on a full disk. No partial file remains.
     """
 
     def write(new: Path) -> None:
@@ -138,11 +145,11 @@ def write_settings(path: Path, text: str, account: struct_passwd) -> None:
 
 
 def make_audit_key(path: Path, account: struct_passwd) -> bool:
-    """Make the key that signs anchors, with its public half beside it; False where there is one.
+    """Create the key pair that signs audit anchors. Return False if the key already exists.
 
     Raises:
-        InstallationRefused: There is one that the service may not read.
-        OSError: The disk is full, or the like; nothing is left then.
+        InstallationRefused: The key exists, but the service may not read it.
+        OSError: Writing failed, for example on a full disk. No partial file remains.
     """
     if path.exists():
         with acting_as(account):
@@ -152,25 +159,25 @@ def make_audit_key(path: Path, account: struct_passwd) -> bool:
             f"Expected a key that {account.pw_name} may read, but {path} belongs to {owner_of(path)}"
             f" (chown {account.pw_name}: {path})."
         )
-    made: list[SigningKey] = []
+    created_keys: list[SigningKey] = []
     with suppress(FileExistsError):
-        _put(path, lambda new: made.append(SigningKey.create(new)), account)
-    for key in made:
+        _put(path, lambda temporary_path: created_keys.append(SigningKey.create(temporary_path)), account)
+    for key in created_keys:
         public = path.with_name(f"{path.name}.pub")
         public.write_bytes(key.public.pem)
         _give(public, account)
-    return bool(made)
+    return bool(created_keys)
 
 
 def _put(path: Path, write: Callable[[Path], object], account: struct_passwd) -> None:
-    """Let a file appear whole, and with its rights, or not at all."""
-    new = path.with_name(f".{path.name}-{secrets.token_hex(4)}")
+    """Create a file so that it appears complete and with the right owner, or not at all."""
+    temporary_path = path.with_name(f".{path.name}-{secrets.token_hex(4)}")
     try:
-        write(new)
-        _give(new, account)
-        os.link(new, path)  # unlike a new name it never takes the place of another file
+        write(temporary_path)
+        _give(temporary_path, account)
+        os.link(temporary_path, path)  # unlike a rename, a link never replaces an existing file
     finally:
-        new.unlink(missing_ok=True)
+        temporary_path.unlink(missing_ok=True)
 
 
 def _give(path: Path, account: struct_passwd) -> None:

@@ -1,4 +1,4 @@
-"""Options of `saanphaen init` that change nothing, because the settings are there: said, with the lines to change."""
+"""Reports the options of `saanphaen init` that have no effect because the settings file already exists."""
 
 from __future__ import annotations
 
@@ -23,28 +23,31 @@ _SETTINGS: Final = {
     "mail-from": "SAANPHAEN_MAIL_FROM",
 }
 _WITH_PASSWORD: Final = {"database", "mail-server"}
-_USUAL: Final = {"SAANPHAEN_TRUSTED_PROXIES": "0", "SAANPHAEN_COOKIE_SECURE": "0"}  # where the file says nothing
+_USUAL: Final = {"SAANPHAEN_TRUSTED_PROXIES": "0", "SAANPHAEN_COOKIE_SECURE": "0"}
 _PASSWORD: Final = re.compile(r"(//[^:/@]*):[^@]*@")
 
 
 def tell_ignored(interview: Interview, file: SettingsFile) -> None:
-    """Say which options differ from the settings, and what to write there.
+    """Print each option that differs from the settings file, with the lines that would apply it.
 
     Raises:
-        BadParameter: An option holds no address of a site.
+        BadParameter: `--site-url` is not a valid URL.
     """
-    there = _USUAL | {name: one.value for name, one in file.settings.items()}
+    current = _USUAL | {name: entry.value for name, entry in file.settings.items()}
     for flag, setting in _SETTINGS.items():
-        given = interview.given(flag)
-        if given is None or _bare(canonical(given)) == _bare(there.get(setting, "")):
+        option_value = interview.given(flag)
+        if option_value is None or _bare(canonical(option_value)) == _bare(current.get(setting, "")):
             continue
-        wanted = _of_site(given) if flag == "site-url" else {setting: canonical(given)}
-        changed = {name: value for name, value in wanted.items() if there.get(name) != value}
+        requested = _of_site(option_value) if flag == "site-url" else {setting: canonical(option_value)}
+        changed = {name: value for name, value in requested.items() if current.get(name) != value}
         if not changed:
             continue
-        told = {"option": f"--{flag}", "file": file.path}
+        placeholders = {"option": f"--{flag}", "file": file.path}
         click.echo(
-            _("%(option)s has no effect because the settings already exist. Add this to %(file)s and restart:", **told)
+            _(
+                "%(option)s has no effect because the settings already exist. Add this to %(file)s and restart:",
+                **placeholders,
+            )
         )
         for name, value in changed.items():
             line = f"{name}=…" if flag in _WITH_PASSWORD else line_of(name, value)
@@ -52,19 +55,19 @@ def tell_ignored(interview: Interview, file: SettingsFile) -> None:
             click.echo(f"  {line}  ({place})")
 
 
-def _of_site(given: str) -> Mapping[str, str]:
-    """Return every setting that follows from an address of the site."""
+def _of_site(option_value: str) -> Mapping[str, str]:
+    """Return every setting that follows from a site URL."""
     try:
-        site = str(read_setting("site_url", canonical(given)))
+        site = str(read_setting("site_url", canonical(option_value)))
     except ValueError as error:
-        words = _("Expected the address of this site with https:// or http:// before it.")
-        raise click.BadParameter(words, param_hint="--site-url") from error
-    alone = serves_itself(site)
-    host, port = place_to_listen(site) if alone else ("", 0)  # behind a proxy the pages listen where they do
+        message = _("Expected the address of this site with https:// or http:// before it.")
+        raise click.BadParameter(message, param_hint="--site-url") from error
+    is_direct = serves_itself(site)
+    host, port = place_to_listen(site) if is_direct else ("", 0)  # behind a proxy, host and port stay unchanged
     return {
         "SAANPHAEN_SITE_URL": site,
-        **({"SAANPHAEN_HOST": host, "SAANPHAEN_PORT": str(port)} if alone else {}),
-        "SAANPHAEN_TRUSTED_PROXIES": "0" if alone else "1",
+        **({"SAANPHAEN_HOST": host, "SAANPHAEN_PORT": str(port)} if is_direct else {}),
+        "SAANPHAEN_TRUSTED_PROXIES": "0" if is_direct else "1",
         "SAANPHAEN_COOKIE_SECURE": "1" if site.startswith("https:") else "0",
     }
 

@@ -1,4 +1,4 @@
-"""Takes each answer from the flags, else asks for it with what is usual, else takes that; what is no answer is told."""
+"""Gets each answer of `saanphaen init` from a command-line flag, a prompt or a default."""
 
 from __future__ import annotations
 
@@ -11,47 +11,49 @@ Value = TypeVar("Value")
 
 
 class Interview:
-    """One conversation; questions go to standard error, so that results stay alone."""
+    """The source of the operator's answers. Prompts go to standard error, so that they do not mix with results."""
 
     def __init__(self, given: Mapping[str, str | None], *, asks: bool) -> None:
         self._given = given
         self.asks = asks
 
     def given(self, flag: str) -> str | None:
-        """Return what a flag says; None where it was not given."""
+        """Return the value of a flag, or None if it was not given."""
         return self._given.get(flag.replace("-", "_"))
 
     def answer(self, flag: str, question: str, why: str, *, usual: str, read: Callable[[str], Value]) -> Value:
         """Return the answer to a question.
 
         Args:
-            flag: Which flag answers it, without `--`.
-            question: A few words.
-            why: What it is for, and which answers there are.
-            usual: What counts where nobody says anything.
-            read: Makes a value of it; a `ValueError` says what was expected.
+            flag: The flag that answers the question, without `--`.
+            question: The short text of the prompt.
+            why: The text above the prompt, which describes the purpose and the possible answers.
+            usual: The answer to use if the operator gives none.
+            read: Parses an answer, or raises a `ValueError` that says what was expected.
 
         Raises:
-            BadParameter: The flag holds no answer.
+            BadParameter: The flag's value is invalid.
         """
-        given = self.given(flag)
-        if given is not None or not self.asks:
+        flag_text = self.given(flag)
+        if flag_text is not None or not self.asks:
             try:
-                return read(usual if given is None else given)
+                return read(usual if flag_text is None else flag_text)
             except ValueError as error:
                 raise click.BadParameter(str(error), param_hint=f"--{flag}") from error
 
-        def value_of(text: str) -> Value:
+        def parse_input(text: str) -> Value:
             try:
                 return read(text)
             except ValueError as error:
                 raise click.UsageError(str(error)) from error
 
         click.echo(f"\n{why}", err=True)
-        found: Value = click.prompt(question, default=usual, show_default=bool(usual), value_proc=value_of, err=True)
-        return found
+        answer: Value = click.prompt(
+            question, default=usual, show_default=bool(usual), value_proc=parse_input, err=True
+        )
+        return answer
 
     def secret(self, question: str) -> str:
-        """Ask for something that nobody shall see."""
-        found: str = click.prompt(question, default="", show_default=False, hide_input=True, err=True)
-        return found
+        """Prompt for a secret without showing the input."""
+        answer: str = click.prompt(question, default="", show_default=False, hide_input=True, err=True)
+        return answer

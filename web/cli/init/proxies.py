@@ -1,4 +1,4 @@
-"""What stands before and behind the pages: the configuration of nginx and of pgbouncer, from the settings."""
+"""Generates the nginx and PgBouncer configuration files from the settings."""
 
 from __future__ import annotations
 
@@ -100,11 +100,11 @@ pool_mode = transaction
 default_pool_size = 20
 max_client_conn = 1000
 """
-_POSTGRESQL: Final = "postgresql://saanphaen@127.0.0.1:5432/saanphaen"  # where the settings name a file of SQLite
+_POSTGRESQL: Final = "postgresql://saanphaen@127.0.0.1:5432/saanphaen"  # an example for SQLite installations
 
 
 def nginx_file(settings: Settings) -> str:
-    """Return the configuration of a proxy on this machine."""
+    """Return the configuration of an nginx reverse proxy on this machine."""
     site = urlsplit(settings.site_url)
     port = (site.port if site.scheme == "https" else None) or _HTTPS
     host = "127.0.0.1" if settings.host in {"0.0.0.0", "::"} else settings.host  # noqa: S104 - compared, not bound
@@ -126,8 +126,8 @@ def _error_page(error: ServerError) -> str:
 
 
 def pgbouncer_file(settings: Settings) -> str:
-    """Return the configuration of a pool before the database of the settings."""
+    """Return the configuration of a PgBouncer connection pool for the configured database."""
     direct = past_the_pool(settings.database_url, settings.database_server)
     url = make_url(direct if sqlite_file(direct) is None else _POSTGRESQL)
-    port = 5432 if "pooler" in url.query else url.port or 5432  # the address may lead through the pool already
+    port = 5432 if "pooler" in url.query else url.port or 5432  # the URL may already have the pool's port
     return _PGBOUNCER.format(database=url.database, host=url.host or "127.0.0.1", port=port)

@@ -1,4 +1,4 @@
-"""The questions at the beginning: five, each with what it is for and an answer that is usual."""
+"""The questions of `saanphaen init`, with their explanations, defaults and validation."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _ADMINISTRATOR: Final = "ผู้ดูแลระบบ"
 
 
 def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
-    """Ask what the installation shall be like."""
+    """Ask for the data folder, the database, the site URL and the mail server."""
     data_dir = interview.answer(
         "data-dir",
         _("Data folder"),
@@ -110,7 +110,7 @@ def ask_administrator(interview: Interview) -> Newcomer:
 
 
 def ask_scope(interview: Interview) -> str:
-    """Ask whom the installation serves."""
+    """Ask which area the installation serves."""
     try:
         return interview.answer(
             "serves",
@@ -119,32 +119,32 @@ def ask_scope(interview: Interview) -> str:
             usual=NATION,
             read=read_scope,
         )
-    except click.Abort as stopped:
-        if sys.stdin.isatty() or not isinstance(stopped.__context__, EOFError):
+    except click.Abort as abort:
+        if sys.stdin.isatty() or not isinstance(abort.__context__, EOFError):
             raise
         return NATION  # piped answers may end before this last question
 
 
 def ask_database_password(interview: Interview, url: str) -> str:
-    """Return the url with a password that is asked for."""
+    """Prompt for the database password, and return the URL with that password."""
     parsed = make_url(url)
-    words = _("Password of %(user)s on %(host)s", user=parsed.username, host=parsed.host)
-    return parsed.set(password=interview.secret(words)).render_as_string(hide_password=False)
+    prompt = _("Password of %(user)s on %(host)s", user=parsed.username, host=parsed.host)
+    return parsed.set(password=interview.secret(prompt)).render_as_string(hide_password=False)
 
 
 def _with_password(interview: Interview, server: str) -> str:
     parts = urlsplit(server)
     if not parts.username or parts.password or not interview.asks:
         return server
-    words = _("Password of %(user)s on %(host)s", user=parts.username, host=parts.hostname)
-    password = quote(interview.secret(words), safe="")
+    prompt = _("Password of %(user)s on %(host)s", user=parts.username, host=parts.hostname)
+    password = quote(interview.secret(prompt), safe="")
     return server.replace("@", f":{password}@", 1) if password else server
 
 
 def _read_folder(text: str) -> Path:
     if not text.strip():
         raise ValueError(_("Expected a folder."))
-    return Path(os.path.abspath(Path(tidy(text)).expanduser()))  # noqa: PTH100 - links stay as they were named
+    return Path(os.path.abspath(Path(tidy(text)).expanduser()))  # noqa: PTH100 - does not resolve symlinks
 
 
 def _read_database(text: str) -> str:
@@ -180,15 +180,15 @@ def _read_server(text: str) -> str:
 
 
 def read_address(text: str) -> str:
-    """Return an e-mail address.
+    """Validate and return an email address.
 
     Raises:
-        ValueError: It is none, or more than one.
+        ValueError: The text is not exactly one email address.
     """
-    found = find_addresses(text)
-    if len(found) != 1 or found[0] != canonical(text).lower():
+    addresses = find_addresses(text)
+    if len(addresses) != 1 or addresses[0] != canonical(text).lower():
         raise ValueError(_("Expected an email address, such as somchai@example.go.th."))
-    return found[0]
+    return addresses[0]
 
 
 def _read_name(text: str) -> str:
@@ -206,6 +206,7 @@ def _read_login(text: str) -> str:
 
 
 def _domain(site: str, server: str) -> str:
+    """Return the site's host if it is a real domain name, and otherwise the mail server's or this machine's name."""
     host = urlsplit(site).hostname or ""
     if not is_this_machine(host) and not host.replace(".", "").isdigit() and "." in host:
         return host

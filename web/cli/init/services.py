@@ -1,4 +1,4 @@
-"""How pages, worker and backup begin with the machine: by units of systemd, or by cron where it does not run."""
+"""Installs the services that run the web server, the worker and the backups, using systemd or else cron."""
 
 from __future__ import annotations
 
@@ -26,31 +26,32 @@ BY_HAND: Final = "; ".join(
 
 
 class Tell(Protocol):
-    """Says what stands where, and whether it is new."""
+    """A callback that reports a file to the operator."""
 
     def __call__(self, what: str, where: object, *, is_new: bool) -> None:
-        """Say it."""
+        """Report a file's purpose and location, and whether it was just created."""
 
 
 def write_services(path: Path, settings: Settings, *, account: str, units: str | None, tell: Tell) -> str:
-    """Write what this machine uses, unless it is there; returns the command that starts the services, or nothing.
+    """Write the missing service files. Return the command that starts the services, or an empty string.
 
     Args:
         path: The settings file.
-        settings: What stands in it.
-        account: Of the services.
-        units: The folder for the units of systemd; where they belong, unless given; empty for none.
-        tell: Told of each file.
+        settings: The settings in that file.
+        account: The system account that runs the services.
+        units: The folder for systemd units. None selects the system's folder, and an empty string writes no units.
+        tell: Called for each file.
     """
-    is_usual = units is None and path == MACHINE and os.geteuid() == 0
-    if is_usual and service_files.UNITS.is_dir():
+    is_default = units is None and path == MACHINE and os.geteuid() == 0
+    if is_default and service_files.UNITS.is_dir():
         units = str(service_files.UNITS)
     if units:
         for unit, is_new in systemd.write_units(Path(units).absolute(), described(path, settings, account)):
             tell(_("Service"), unit, is_new=is_new)
-    if not is_usual or service_files.SYSTEMD_RUNS.is_dir():
-        made = BY_SYSTEMD if settings.backup_dir else BY_SYSTEMD.replace(" saanphaen-backup.timer", "")
-        return made if units else ""  # of several units systemd starts none where one is missing
+    if not is_default or service_files.SYSTEMD_RUNS.is_dir():
+        # systemd starts none of the listed units if one of them is missing.
+        start_command = BY_SYSTEMD if settings.backup_dir else BY_SYSTEMD.replace(" saanphaen-backup.timer", "")
+        return start_command if units else ""
     if cron.ROTATION.parent.is_dir():
         tell(_("Log rotation"), cron.ROTATION, is_new=cron.write_file(cron.ROTATION, cron.rotation_file()))
     if service_files.CRON.parent.is_dir():
@@ -61,10 +62,10 @@ def write_services(path: Path, settings: Settings, *, account: str, units: str |
 
 
 def described(path: Path, settings: Settings, account: str) -> systemd.Service:
-    """Return what the units need to know: where the services write above all."""
+    """Return the parameters of the systemd units, including the folders to which the services write."""
     file = sqlite_file(settings.database_url)
-    written = [settings.data_dir, None if file is None else file.parent, settings.audit_export_dir]
-    folders = dict.fromkeys(folder.absolute() for folder in written if folder is not None)
+    writable = [settings.data_dir, None if file is None else file.parent, settings.audit_export_dir]
+    folders = dict.fromkeys(folder.absolute() for folder in writable if folder is not None)
     return systemd.Service(account=account, settings=path, folders=list(folders), backups=settings.backup_dir)
 
 
@@ -86,4 +87,4 @@ FILES: Final[dict[str, Callable[[Path, Settings, str], str]]] = {
     "nginx": lambda _path, settings, _account: nginx_file(settings),
     "pgbouncer": lambda _path, settings, _account: pgbouncer_file(settings),
 }
-"""Each file that the package can write for a machine, by the word that shows it."""
+"""The generator of each configuration file, by its name in `saanphaen init --print`."""

@@ -1,4 +1,4 @@
-"""One step after the other, each of which finds what is there already: the whole can be run again at any time."""
+"""Runs the steps of `saanphaen init`. Each keeps what already exists, so the command can be repeated."""
 
 from __future__ import annotations
 
@@ -45,65 +45,65 @@ _BACKUPS: Final = Path("/var/backups/saanphaen")
 
 
 def begin(path: Path, interview: Interview, *, account: str | None, units: str | None) -> None:
-    """Begin an installation whose settings stand in a file, or go on with one that was begun.
+    """Set up a new installation, or complete one that was set up partly.
 
     Args:
         path: The settings file.
-        interview: Who answers.
-        account: Of the service; the usual one, unless given.
-        units: The folder for the units of systemd; where they belong, unless given; empty for none.
+        interview: The source of the operator's answers.
+        account: The service account, or None for the default.
+        units: The folder for systemd units. None selects the system's folder, and an empty string writes no units.
     """
     is_new = not folders.is_there(path)
-    said = said_in(os.environ)
+    from_environment = said_in(os.environ)
     if is_new:
         folders.ensure_place(path)
-        is_usual = path == MACHINE
-        wishes = ask_wishes(interview, usual_data_dir=_DATA if is_usual else path.parent / "data")
-        backups = said.get("BACKUP_DIR", str(_BACKUPS if is_usual else path.parent / "backups"))
-        wishes = replace(wishes, backup_dir=Path(backups) if backups else None, said=said)
-        service = _service(account, path, wishes.data_dir)
-        wishes = _let_in(wishes, interview, service)
+        is_default = path == MACHINE
+        choices = ask_wishes(interview, usual_data_dir=_DATA if is_default else path.parent / "data")
+        backups = from_environment.get("BACKUP_DIR", str(_BACKUPS if is_default else path.parent / "backups"))
+        choices = replace(choices, backup_dir=Path(backups) if backups else None, said=from_environment)
+        service = _service(account, path, choices.data_dir)
+        choices = _let_in(choices, interview, service)
     else:
         tell_ignored(interview, read_file(path))
         settings = _settings_in(path)
-        wishes = _wishes_of(settings)
-        service = _service(account, path, wishes.data_dir)
+        choices = _wishes_of(settings)
+        service = _service(account, path, choices.data_dir)
         _take_over([path, settings.audit_key, settings.office_key], service)
-    _take_over(wishes.folders, service)
-    for folder in wishes.folders:
+    _take_over(choices.folders, service)
+    for folder in choices.folders:
         folders.ensure_usable(folder, service)
     with acting_as(service):
-        ensure_fits(wishes.database_url)
-        known = _administrator_in(wishes.database_url)
-    newcomer = ask_administrator(interview) if known is None else None
-    is_asked = (is_new and known is None and interview.asks) or interview.given("serves") is not None
-    serves = ask_scope(interview) if is_asked else None
+        ensure_fits(choices.database_url)
+        existing_administrator = _administrator_in(choices.database_url)
+    new_administrator = ask_administrator(interview) if existing_administrator is None else None
+    asks_scope = (is_new and existing_administrator is None and interview.asks) or interview.given("serves") is not None
+    serves = ask_scope(interview) if asks_scope else None
 
-    # From here on things are written; each step leaves it whole or not at all.
-    for folder in wishes.folders:
+    # Writing starts here. Each step is atomic.
+    for folder in choices.folders:
         folders.make_folder(folder, service)
     if is_new:
         audit_key = path.with_name("anchors.pem")
-        folders.write_settings(path, settings_text(wishes, audit_key=audit_key), service)
+        folders.write_settings(path, settings_text(choices, audit_key=audit_key), service)
     _tell(_("Settings"), path, is_new=is_new)
     settings = _settings_in(path)
     if settings.audit_key is not None:
         is_new_key = folders.make_audit_key(settings.audit_key, service)
         _tell(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
-    start = write_services(path, settings, account=service.pw_name, units=units, tell=_tell)
-    _begin_work(path, settings, service, newcomer, start=start, serves=serves)
+    start_command = write_services(path, settings, account=service.pw_name, units=units, tell=_tell)
+    _begin_work(path, settings, service, new_administrator, start=start_command, serves=serves)
 
 
 def _begin_work(
     path: Path,
     settings: Settings,
     service: pwd.struct_passwd,
-    newcomer: Newcomer | None,
+    new_administrator: Newcomer | None,
     *,
     start: str,
     serves: str | None,
 ) -> None:
-    """Bring the database up, and invite the administrator who has not been there yet."""
+    """Initialise the database, invite the administrator if they have never signed in, and print the next steps."""
     with acting_as(service), _for_nobody_else():
         is_new = revision_at(settings.database_url) is None
         with begun(settings.database_url) as engine:
@@ -111,17 +111,23 @@ def _begin_work(
             click.echo(describe_scope(apply_scope(engine, serves)))
             _make_office_key(office_seal(engine, settings))
             deployed = deploy_missing(engine)
-            if newcomer is not None:
-                make_administrator(engine, newcomer)
-            admitted = invite_administrator(engine, settings)
+            if new_administrator is not None:
+                make_administrator(engine, new_administrator)
+            admission = invite_administrator(engine, settings)
             name = find_administrator(engine)
-            login = "" if admitted is None else logins_of(engine, admitted)
+            login = "" if admission is None else logins_of(engine, admission)
             with engine.reading() as read:
-                is_told = not settings.smtp_url or bool(addresses_of_administrators(read.session, read.now))
-                kept = customised_versions(read)
-    for one in kept:
+                has_report_recipient = not settings.smtp_url or bool(
+                    addresses_of_administrators(read.session, read.now)
+                )
+                customised = customised_versions(read)
+    for definition in customised:
         click.echo(
-            _("%(process)s: the office's version %(number)s stays in force", process=one.key, number=one.version)
+            _(
+                "%(process)s: the office's version %(number)s stays in force",
+                process=definition.key,
+                number=definition.version,
+            )
         )
     if deployed:
         click.echo(_("Built-in processes: %(count)s deployed", count=deployed))
@@ -145,20 +151,20 @@ def _begin_work(
                 file=path,
             )
         )
-    if not is_told:
+    if not has_report_recipient:
         click.echo(NOBODY_IS_TOLD)
-    if admitted is None and not is_told:
+    if admission is None and not has_report_recipient:
         click.echo(_("Administrator: %(name)s, who has signed in before.", name=name))
         return
-    if admitted is None:
+    if admission is None:
         click.echo(_("Administrator: %(name)s, who has signed in before. There is nothing left to do.", name=name))
         return
     click.echo(_("Administrator: %(name)s, who signs in as %(login)s", name=name, login=login))
-    until = long_date(admitted.ends_at)
+    until = long_date(admission.ends_at)
     click.echo(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
-    click.echo(address_of(admitted.token, site))
+    click.echo(address_of(admission.token, site))
 
 
 def _make_office_key(seal: OfficeSeal) -> None:
@@ -169,47 +175,47 @@ def _make_office_key(seal: OfficeSeal) -> None:
 
 
 def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
-    """Return the account that the services work as, which must be able to read the program."""
+    """Return the account that runs the services, after checking that it can read the program's files."""
     if os.geteuid() != 0:
         service = pwd.getpwuid(os.geteuid())
         if name not in {None, service.pw_name}:
             raise InstallationRefused(f"Expected root: only root can begin an installation for {name}.")
     else:
-        known = None if name else owner_of_first([path, data_dir])
-        service = known or folders.service_account(name or folders.usual_account(path), home=data_dir)
+        owner = None if name else owner_of_first([path, data_dir])
+        service = owner or folders.service_account(name or folders.usual_account(path), home=data_dir)
     with acting_as(service):
-        hidden = unreadable_program()
-    if hidden is not None:
+        unreadable = unreadable_program()
+    if unreadable is not None:
         raise InstallationRefused(
-            f"Expected a program that {service.pw_name} may read, but it may not read {hidden}: install it elsewhere,"
+            f"Expected a program that {service.pw_name} may read, but it may not read {unreadable}: install it elsewhere,"
             " such as in /opt/saanphaen."
         )
     return service
 
 
-def _let_in(wishes: Wishes, interview: Interview, service: pwd.struct_passwd) -> Wishes:
-    """Ask for the password of the database where the server wants one."""
-    for left in reversed(range(_TRIES)):
+def _let_in(choices: Wishes, interview: Interview, service: pwd.struct_passwd) -> Wishes:
+    """Prompt for the database password if the server requires one, and return the updated choices."""
+    for attempts_left in reversed(range(_TRIES)):
         try:
             with acting_as(service):
-                revision_at(wishes.database_url)
+                revision_at(choices.database_url)
         except OperationalError as error:
-            if "password" not in str(error.orig) or not left:
+            if "password" not in str(error.orig) or not attempts_left:
                 raise
             if not interview.asks and "no password supplied" not in str(error.orig):
                 raise InstallationRefused(
-                    f"Expected the server to accept the name and password for {shown(wishes.database_url)}, but it has"
+                    f"Expected the server to accept the name and password for {shown(choices.database_url)}, but it has"
                     " rejected them: correct them in SAANPHAEN_DATABASE_URL, or leave --yes out to be asked."
                 ) from error
             if not interview.asks:
                 raise InstallationRefused(
-                    f"Expected the password of {shown(wishes.database_url)}: leave --yes out to be asked for it, or put"
+                    f"Expected the password of {shown(choices.database_url)}: leave --yes out to be asked for it, or put"
                     " the address with its password into SAANPHAEN_DATABASE_URL for this command."
                 ) from error
-            wishes = wishes.with_database(ask_database_password(interview, wishes.database_url))
+            choices = choices.with_database(ask_database_password(interview, choices.database_url))
         else:
             break
-    return wishes
+    return choices
 
 
 def _administrator_in(url: str) -> str | None:
@@ -221,8 +227,8 @@ def _administrator_in(url: str) -> str | None:
 
 def _settings_in(path: Path) -> Settings:
     file = read_file(path)
-    where = {name: file.place_of(name) for name in file.settings if name not in os.environ}
-    return Settings.from_env(add_file(os.environ, file), places=where)
+    locations = {name: file.place_of(name) for name in file.settings if name not in os.environ}
+    return Settings.from_env(add_file(os.environ, file), places=locations)
 
 
 def _wishes_of(settings: Settings) -> Wishes:
@@ -234,22 +240,22 @@ def _wishes_of(settings: Settings) -> Wishes:
     )
 
 
-def _take_over(found: Sequence[Path | None], service: pwd.struct_passwd) -> None:
-    """Give the service what root has brought back from another machine, or made for it."""
-    for path in found:
+def _take_over(paths: Sequence[Path | None], service: pwd.struct_passwd) -> None:
+    """Make the service the owner of the paths that root restored from another machine or created for it."""
+    for path in paths:
         if path is not None and folders.take_over(path, service):
             click.echo(_("Owner changed to %(account)s: %(file)s", account=service.pw_name, file=path))
 
 
 def _tell(what: str, where: object, *, is_new: bool) -> None:
-    how = _("created") if is_new else _("already exists, unchanged")
-    click.echo(f"{what}: {where} ({how})")
+    status = _("created") if is_new else _("already exists, unchanged")
+    click.echo(f"{what}: {where} ({status})")
 
 
 @contextmanager
 def _for_nobody_else() -> Iterator[None]:
-    before = os.umask(0o077)
+    previous_umask = os.umask(0o077)
     try:
         yield
     finally:
-        os.umask(before)
+        os.umask(previous_umask)

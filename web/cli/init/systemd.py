@@ -1,4 +1,4 @@
-"""The units of systemd: pages, worker, backup and doctor, each shut off from whatever it does not need."""
+"""Generates the sandboxed systemd units for the web server, the worker, the backup and the health check."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from typing import Final
 
 from web.core.config.service_files import program_of
 
-BACKUP_AT: Final = "02:15"  # in Thailand, wherever the machine believes to be
+BACKUP_AT: Final = "02:15"  # Thai time, whatever the machine's time zone is
 DOCTOR_AT: Final = "07:45"
 _HOMES: Final = ("/home", "/root", "/run/user")
-_TEMPORARY: Final = ("/tmp", "/var/tmp")  # noqa: S108 - asked whether something stands there
+_TEMPORARY: Final = ("/tmp", "/var/tmp")  # noqa: S108 - only compared with paths
 _WATCHED: Final = "ExecReload=/bin/kill -HUP $MAINPID\nKillMode=mixed"
 _UNIT: Final = """\
 [Unit]
@@ -56,12 +56,12 @@ WantedBy=timers.target
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Service:
-    """What the units need to know."""
+    """The parameters from which the systemd units are generated."""
 
     account: str
     settings: Path
-    folders: Sequence[Path]  # that it writes to
-    backups: Path | None = None  # where the nightly ones go
+    folders: Sequence[Path]  # the folders to which the services write
+    backups: Path | None = None  # the folder for nightly backups
 
 
 def units_of(service: Service) -> dict[str, str]:
@@ -77,17 +77,17 @@ def units_of(service: Service) -> dict[str, str]:
     }
     units = {name: text + _WITH_THE_MACHINE for name, text in units.items()}
     if service.backups is not None:
-        once = f"Type=oneshot\nExecStart={program} backup"
-        units["saanphaen-backup.service"] = _unit(service, "Saanphaen, a backup", once, also=[service.backups])
+        backup = f"Type=oneshot\nExecStart={program} backup"
+        units["saanphaen-backup.service"] = _unit(service, "Saanphaen, a backup", backup, also=[service.backups])
         units["saanphaen-backup.timer"] = _TIMER.format(description="a backup every night", time=BACKUP_AT)
-    look = f"Type=oneshot\nSuccessExitStatus=3\nExecStart={program} doctor --quiet --mail --language th"
-    units["saanphaen-doctor.service"] = _unit(service, "Saanphaen, what is wrong", look)
+    health_check = f"Type=oneshot\nSuccessExitStatus=3\nExecStart={program} doctor --quiet --mail --language th"
+    units["saanphaen-doctor.service"] = _unit(service, "Saanphaen, what is wrong", health_check)
     units["saanphaen-doctor.timer"] = _TIMER.format(description="a look over everything every morning", time=DOCTOR_AT)
     return units
 
 
 def write_units(folder: Path, service: Service) -> Iterator[tuple[Path, bool]]:
-    """Write the units that are not there yet; yields each, and whether it is new."""
+    """Write the missing units. Yield the path of every unit, and whether it was just written."""
     folder.mkdir(parents=True, exist_ok=True)
     for name, text in units_of(service).items():
         path = folder / name
@@ -111,15 +111,15 @@ def _unit(service: Service, description: str, start: str, *, also: Sequence[Path
     )
 
 
-def _any_below(paths: Sequence[Path], places: Sequence[str]) -> bool:
-    return any(path.is_relative_to(place) for path in paths for place in places)
+def _any_below(paths: Sequence[Path], roots: Sequence[str]) -> bool:
+    return any(path.is_relative_to(root) for path in paths for root in roots)
 
 
 def _plain(path: Path) -> str:
     return str(path).replace("%", "%%")
 
 
-def _quoted(word: str) -> str:
-    """Write a word so that systemd takes it as one, and nothing in it for its own."""
-    word = word.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
-    return f'"{word}"' if " " in word else word
+def _quoted(argument: str) -> str:
+    """Quote an argument so that systemd neither splits nor expands it."""
+    argument = argument.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
+    return f'"{argument}"' if " " in argument else argument

@@ -52,9 +52,9 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     elif not report.steps:
         say(f"No steps of {process} have run" + (" that match these filters." if any(filters.values()) else " yet."))
     else:
-        numbers = ("Count", "Median", "P90", "Waiting", "Working")
+        numeric_columns = ("Count", "Median", "P90", "Waiting", "Working")
         rows = (_table_row(step, names.find(step.name) or step.name, process) for step in report.steps)
-        table(f"{process}, in working days", ("Step", "Kind", *numbers, "Notes"), rows, right=numbers)
+        table(f"{process}, in working days", ("Step", "Kind", *numeric_columns, "Notes"), rows, right=numeric_columns)
         say("Waiting and working times are medians. ≥ marks a lower bound, because steps are unfinished.")
 
 
@@ -79,9 +79,9 @@ def export(*, process: str, file: Path, file_format: str | None, **filters: Any)
     if file_format not in ("xes", "csv"):
         raise click.UsageError("Give --format xes or --format csv, or a FILE that ends in .xes or .csv.")
     with _history(process, **filters) as (read, selection):
-        pieces = event_log(read, selection, file_format)
+        chunks = event_log(read, selection, file_format)
         with click.open_file(file, "wb") as output:
-            output.writelines(piece.encode() for piece in pieces)
+            output.writelines(chunk.encode() for chunk in chunks)
     if str(file) != "-":
         say(f"Wrote the event log of {process} to {file}.")
 

@@ -1,4 +1,4 @@
-"""`saanphaen clocks`: how a statutory due date is counted."""
+"""`saanphaen clocks`: explain how a statutory due date is calculated."""
 
 from __future__ import annotations
 
@@ -58,30 +58,32 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     area = area.upper()
     try:
         with installed_calendar() as session:
-            found = explained(session, start, number, unit, area)
+            explanation = explained(session, start, number, unit, area)
     except (UnknownUnit, PeriodTooLong) as error:
         raise click.UsageError(error.message) from error
     if as_json:
-        say_json(found.as_json())
+        say_json(explanation.as_json())
         return
-    say(f"{found.due.isoformat()} is day {found.counted} ({_UNITS[unit]} of {area}, counted from {start.isoformat()})")
-    for line in lines_of(found.start, found.due, found.skipped):
-        if line.day_off is not None:
-            source = f" ({line.day_off.source})" if line.day_off.source else ""
-            say(f"  not counted: {line.first.isoformat()} {line.day_off.name}{source}")
-        elif line.numbers is not None:
-            first, last = line.numbers
+    say(
+        f"{explanation.due.isoformat()} is day {explanation.counted} ({_UNITS[unit]} of {area}, counted from {start.isoformat()})"
+    )
+    for span in lines_of(explanation.start, explanation.due, explanation.skipped):
+        if span.day_off is not None:
+            source = f" ({span.day_off.source})" if span.day_off.source else ""
+            say(f"  not counted: {span.first.isoformat()} {span.day_off.name}{source}")
+        elif span.numbers is not None:
+            first, last = span.numbers
             days = f"day {first}" if first == last else f"days {first}-{last}"
-            say(f"  {days}: {line.first.isoformat()}" + (f" to {line.last.isoformat()}" if last > first else ""))
-    if min(found.start, found.due).year < FIRST_YEAR:
+            say(f"  {days}: {span.first.isoformat()}" + (f" to {span.last.isoformat()}" if last > first else ""))
+    if min(explanation.start, explanation.due).year < FIRST_YEAR:
         say(f"Not certain: the days off before {FIRST_YEAR} are not in the calendar as it is shipped.")
-    if found.provisional:
+    if explanation.provisional:
         say("Provisional: not all days off of that time are announced yet.")
 
 
 @contextmanager
 def installed_calendar() -> Iterator[Session | None]:
-    """Open the installation's own calendar; None where there is no database yet, so that the shipped one counts."""
+    """Yield a session for the installation's calendar, or None for the shipped one if there is no database."""
     from web.cli.context import opened, read_settings
     from web.core.config.databases import revision_at
 

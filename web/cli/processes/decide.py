@@ -1,4 +1,4 @@
-"""`saanphaen decide`: what a decision of a DMN file comes to, and which rules say so."""
+"""`saanphaen decide`: evaluate a decision in a DMN file, and show which rules matched."""
 
 from __future__ import annotations
 
@@ -47,33 +47,36 @@ def command(
     from workflows.core.calendar import BANGKOK
 
     limits = Limits()
-    beside = _beside(file, limits.max_bytes)
-    found = read_decisions(needed_with(file.name, beside, limits), limits)
-    errors = [problem for problem in found.problems if problem.severity == "error"]
-    model = found.files.get(file.name)
+    folder_files = _beside(file, limits.max_bytes)
+    decisions = read_decisions(needed_with(file.name, folder_files, limits), limits)
+    errors = [problem for problem in decisions.problems if problem.severity == "error"]
+    model = decisions.files.get(file.name)
     if model is None or any(problem.rule not in UNREADABLE_TEXTS for problem in errors):
-        _say(None, found.problems, as_json_=as_json_)
+        _say(None, decisions.problems, as_json_=as_json_)
         ctx.exit(_UNREADABLE if model is None else 1)
     element = model.decidable(decision)
     if element is None:
-        known = ", ".join(model.decidable_names()) or "none at all"
-        raise click.UsageError(f"Expected a decision or decision service {decision!r}, but {file} has {known}.")
+        available = ", ".join(model.decidable_names()) or "none at all"
+        raise click.UsageError(f"Expected a decision or decision service {decision!r}, but {file} has {available}.")
     try:
-        with working_days() as lent:
-            outcome = decide(element, found.files.values(), inputs, now=now, zone=BANGKOK, functions=lent)
+        with working_days() as functions:
+            outcome = decide(element, decisions.files.values(), inputs, now=now, zone=BANGKOK, functions=functions)
     except FeelError as error:
         raise click.ClickException(f"Expected a decision within the limits, but {decision!r}: {error}") from error
-    _say(outcome, found.problems, as_json_=as_json_)
+    _say(outcome, decisions.problems, as_json_=as_json_)
     ctx.exit(1 if outcome.failures else 0)
 
 
-def _beside(file: Path, most: int) -> dict[str, bytes]:
-    """Read the decision files of a folder, the one that is asked first; what is too large is cut, and refused then."""
+def _beside(file: Path, max_bytes: int) -> dict[str, bytes]:
+    """Read `file` and then the other DMN files in its folder.
+
+    An oversized file is read to one byte past the limit, so that validation rejects it.
+    """
     paths = [file, *sorted(path for path in file.parent.glob("*.dmn") if path.name != file.name and path.is_file())]
     contents = {}
     for path in paths[:_MOST_FILES]:
-        with path.open("rb") as opened:
-            contents[path.name] = opened.read(most + 1)
+        with path.open("rb") as stream:
+            contents[path.name] = stream.read(max_bytes + 1)
     return contents
 
 

@@ -1,4 +1,4 @@
-"""`saanphaen deploy`: diagrams and forms through the gate."""
+"""`saanphaen deploy`: validate and deploy diagrams and forms."""
 
 from __future__ import annotations
 
@@ -70,22 +70,22 @@ def _tell(deployment: Deployment) -> None:
     write_problems(deployment.warnings)
     for definition in deployment.definitions:
         is_new = definition.id in deployment.new_ids
-        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-        say(f"{definition.key} version {definition.version}: {said}")
+        status = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"{definition.key} version {definition.version}: {status}")
     for decision in deployment.decisions:
         is_new = decision.deployed_at == deployment.at
-        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-        say(f"decision {decision.key} version {decision.version}: {said}")
+        status = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"decision {decision.key} version {decision.version}: {status}")
 
 
-def _tell_kept(kept: Kept) -> None:
+def _tell_kept(customised: Kept) -> None:
     say(
-        f"{kept.definition.key} version {kept.definition.version}: kept, the office's customised version stays in force"
+        f"{customised.definition.key} version {customised.definition.version}: kept, the office's customised version stays in force"
     )
-    if kept.draft is None:
+    if customised.draft is None:
         say("  The shipped process has no new changes.")
         return
-    say(f"  The shipped changes are in draft {kept.draft.id}: /processes/drafts/{kept.draft.id}")
-    if kept.conflicts:
-        say(f"  Resolve the conflicts on that page first: {', '.join(kept.conflicts)}")
-    say(f"  {_NEXT_STEP[kept.draft.state]}")
+    say(f"  The shipped changes are in draft {customised.draft.id}: /processes/drafts/{customised.draft.id}")
+    if customised.conflicts:
+        say(f"  Resolve the conflicts on that page first: {', '.join(customised.conflicts)}")
+    say(f"  {_NEXT_STEP[customised.draft.state]}")

@@ -1,4 +1,4 @@
-"""`saanphaen feel`: what an expression comes to."""
+"""`saanphaen feel`: evaluate a FEEL expression."""
 
 from __future__ import annotations
 
@@ -18,17 +18,19 @@ _OPTION: Final = re.compile(r"-h|--[a-z].*", re.DOTALL)
 
 
 class _ExpressionCommand(click.Command):
-    """Takes an argument that begins with a minus, and is no option, for the expression."""
+    """A command that accepts an expression with a leading minus, which click would otherwise read as an option."""
 
     @override
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        with_value = {name for each in self.params if each.name in ("variables", "now") for name in each.opts}
-        for place, given in enumerate(args):
-            if given == "--":
+        options_with_value = {
+            name for parameter in self.params if parameter.name in ("variables", "now") for name in parameter.opts
+        }
+        for index, argument in enumerate(args):
+            if argument == "--":
                 break
-            is_value = place > 0 and args[place - 1] in with_value
-            if given.startswith("-") and not is_value and not _OPTION.fullmatch(given):
-                return super().parse_args(ctx, [*args[:place], *args[place + 1 :], "--", given])
+            is_value = index > 0 and args[index - 1] in options_with_value
+            if argument.startswith("-") and not is_value and not _OPTION.fullmatch(argument):
+                return super().parse_args(ctx, [*args[:index], *args[index + 1 :], "--", argument])
         return super().parse_args(ctx, args)
 
 
@@ -61,8 +63,8 @@ def command(
     try:
         compiled = compile_expression(text)
         unknown = sorted(compiled.names - variables.keys())
-        with working_days() as lent:
-            value = as_json(compiled.evaluate(variables, now=now, zone=BANGKOK, functions=lent))
+        with working_days() as functions:
+            value = as_json(compiled.evaluate(variables, now=now, zone=BANGKOK, functions=functions))
     except FeelError as error:
         _refuse(ctx, text, error, as_json_=as_json_)
         return

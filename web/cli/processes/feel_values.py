@@ -1,4 +1,4 @@
-"""Values of FEEL on the command line: read from a JSON file, written as JSON with every digit."""
+"""Reads and prints FEEL values as JSON on the command line, without losing numeric precision."""
 
 from __future__ import annotations
 
@@ -13,27 +13,27 @@ from typing import Any, Final, NoReturn
 import click
 
 STANDARD_INPUT: Final = "-"
-_LARGEST: Final = 5_000_000  # bytes
-_PLAIN_DIGITS: Final = 40  # beyond them a number is written with its power of ten
+_LARGEST: Final = 5_000_000
+_PLAIN_DIGITS: Final = 40  # longer numbers are printed in scientific notation
 _INDENT: Final = 2
 
 
 def read_variables(ctx: click.Context, parameter: click.Parameter, name: str | None) -> dict[str, Any]:  # noqa: ARG001
-    """Read variables from a JSON file (`-`: standard input); numbers keep their digits. A callback of an option."""
+    """Read variables from a JSON file or standard input (`-`), keeping numbers exact. This is an option callback."""
     if name is None:
         return {}
     try:
         text = _bytes_of(name).decode("utf-8-sig")
-        found = json.loads(text, parse_float=Decimal, parse_constant=_no_number)
-        _check_depth(found)
+        variables = json.loads(text, parse_float=Decimal, parse_constant=_no_number)
+        _check_depth(variables)
     except OSError as error:
         raise click.BadParameter(f"Expected a file to read, but {name}: {error.strerror or error}.") from error
     except (ValueError, RecursionError) as error:
         reason = "it is nested too deeply" if isinstance(error, RecursionError) else error
         raise click.BadParameter(f"Expected JSON in {name}, but {reason}.") from error
-    if not isinstance(found, dict):
+    if not isinstance(variables, dict):
         raise click.BadParameter(f"Expected a JSON object of variables in {name}, but it holds something else.")
-    return found
+    return variables
 
 
 def _check_depth(value: object) -> None:
@@ -43,7 +43,7 @@ def _check_depth(value: object) -> None:
 
 
 def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None) -> dt.datetime:  # noqa: ARG001
-    """Read an ISO 8601 moment with its offset; the present one where none is given. A callback of an option."""
+    """Parse an ISO 8601 time with a UTC offset, defaulting to the current time. This is an option callback."""
     from engine import SystemClock
 
     if text is None:
@@ -59,15 +59,18 @@ def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None
 
 @contextmanager
 def working_days() -> Iterator[Mapping[str, Callable[..., Any]]]:
-    """Lend expressions the calendar of working days: the installation's, opened when it is asked, else the shipped."""
+    """Yield the FEEL functions for working days.
+
+    They open the installation's calendar on first use, or use the shipped calendar if there is no installation.
+    """
     from engine import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
     from web.cli.processes.clocks import installed_calendar
     from workflows.core.calendar import UnitCalendar
     from workflows.organization.geography import areas_or_nation
 
     calendar = UnitCalendar(areas_or_nation)
-    with ExitStack() as opened:
-        session = cache(lambda: opened.enter_context(installed_calendar()))
+    with ExitStack() as stack:
+        session = cache(lambda: stack.enter_context(installed_calendar()))
         yield {
             ADD_WORKING_DAYS: lambda day, count, unit: calendar.add(session(), day, count, unit),
             WORKING_DAYS_BETWEEN: lambda start, end, unit: calendar.between(session(), start, end, unit),
@@ -75,20 +78,20 @@ def working_days() -> Iterator[Mapping[str, Callable[..., Any]]]:
 
 
 def say_value(value: object) -> None:
-    """Write a value as JSON: exact numbers, ISO texts for dates, times and durations."""
+    """Print a value as JSON, with exact numbers and ISO strings for dates, times and durations."""
     import orjson
 
-    def exact(found: object) -> orjson.Fragment:
-        if isinstance(found, Decimal):
-            plain = abs(found.adjusted()) < _PLAIN_DIGITS
-            return orjson.Fragment((f"{found:f}" if plain else str(found)).encode())
-        raise TypeError(f"{type(found).__name__} is no JSON")
+    def encode_decimal(number: object) -> orjson.Fragment:
+        if isinstance(number, Decimal):
+            is_plain = abs(number.adjusted()) < _PLAIN_DIGITS
+            return orjson.Fragment((f"{number:f}" if is_plain else str(number)).encode())
+        raise TypeError(f"{type(number).__name__} is no JSON")
 
-    click.echo(orjson.dumps(value, default=exact, option=orjson.OPT_INDENT_2).decode())
+    click.echo(orjson.dumps(value, default=encode_decimal, option=orjson.OPT_INDENT_2).decode())
 
 
 def warn(text: str) -> None:
-    """Write a line that is no result."""
+    """Print a message to standard error as one line."""
     click.echo(" ".join(text.split()), err=True)
 
 

@@ -1,4 +1,4 @@
-"""`saanphaen layout`: a diagram with a drawing, for files that bring none."""
+"""`saanphaen layout`: add an automatic layout to a BPMN file that has none."""
 
 from __future__ import annotations
 

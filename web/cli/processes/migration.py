@@ -35,14 +35,14 @@ def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
     from web.cli.context import opened
 
     with opened() as engine:
-        found = list(_verdicts(engine, engine.plan_migration(process, source, target)))
+        verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target)))
     if as_json:
-        say_json([_row(run, verdict) for run, verdict in found])
+        say_json([_row(instance, verdict) for instance, verdict in verdicts])
         return
-    if not found:
+    if not verdicts:
         say(f"Nothing is running on version {source} of {process}.")
-    for run, verdict in found:
-        say(f"{run.business_key or run.id}: {'can' if verdict.moves else 'cannot'} be migrated")
+    for instance, verdict in verdicts:
+        say(f"{instance.business_key or instance.id}: {'can' if verdict.moves else 'cannot'} be migrated")
         for obstacle in verdict.obstacles:
             say(f"  {obstacle.code}: {obstacle.message}")
         for step, destination in verdict.redirected:
@@ -56,16 +56,18 @@ def _verdicts(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[tuple[Inst
         for state in ("active", "suspended"):
             after = None
             while page := read.instances.find(definition_id=plan.source, state=state, after=after):
-                yield from ((run, read.migrations.try_with_default_times(plan, run.id)[1]) for run in page)
+                yield from (
+                    (instance, read.migrations.try_with_default_times(plan, instance.id)[1]) for instance in page
+                )
                 after = page[-1].id
 
 
-def _row(run: Instance, verdict: MigrationVerdict) -> dict[str, object]:
+def _row(instance: Instance, verdict: MigrationVerdict) -> dict[str, object]:
     return {
-        "instance_id": run.id,
-        "business_key": run.business_key,
+        "instance_id": instance.id,
+        "business_key": instance.business_key,
         "moves": verdict.moves,
-        "obstacles": [asdict(one) for one in verdict.obstacles],
+        "obstacles": [asdict(obstacle) for obstacle in verdict.obstacles],
         "redirected": dict(verdict.redirected),
-        "changes": [asdict(one) for one in verdict.changes],
+        "changes": [asdict(change) for change in verdict.changes],
     }

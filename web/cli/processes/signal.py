@@ -1,4 +1,4 @@
-"""`saanphaen signal`: a signal to all who wait for it."""
+"""`saanphaen signal`: broadcast a BPMN signal."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen start`: a run of one of the installation's own processes."""
+"""`saanphaen start`: start a case of a custom process."""
 
 from __future__ import annotations
 
@@ -37,45 +37,44 @@ def command(*, process: str, subject: str, unit: str, office: str, variables: di
         raise click.BadParameter(
             f"Expected 1 to {LONGEST_SUBJECT} characters, but got {len(subject.strip())}.", param_hint="--subject"
         )
-    matter = Matter(process, subject, unit, office)
+    case = Matter(process, subject, unit, office)
     with opened() as engine:
         with engine.unit_of_work() as uow:
-            _check(uow, matter)
-            run = start_matter(uow, matter, once=once, values=variables)
-        run = engine.instance(run.id)
-        say(f"run {run.id} of {run.process_id} version {run.version}: {run.state}")
-        for incident in engine.incidents(instance_id=run.id):
+            _check(uow, case)
+            instance = start_matter(uow, case, once=once, values=variables)
+        instance = engine.instance(instance.id)
+        say(f"run {instance.id} of {instance.process_id} version {instance.version}: {instance.state}")
+        for incident in engine.incidents(instance_id=instance.id):
             say(f"stuck at {incident.element_id}: {incident.message}")
 
 
-def _check(uow: UnitOfWork, matter: Matter) -> None:
-    """Refuse what the pages would not offer an administrator."""
+def _check(uow: UnitOfWork, case: Matter) -> None:
+    """Reject a process, unit or office that the web interface would not offer to an administrator."""
     from workflows.organization.assignees import UNIT, kinds_of
     from workflows.organization.custom_cases import areas_for, offices_for
     from workflows.organization.roles import ADMIN
 
-    process = uow.deployments.process(uow.deployments.latest(matter.process_id).id)
+    process = uow.deployments.process(uow.deployments.latest(case.process_id).id)
     areas = areas_for(process, [ADMIN])
     if not areas:
         raise click.ClickException(
             f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
         )
-    if matter.unit not in areas:
+    if case.unit not in areas:
         kind = kinds_of(process)[UNIT]
         raise click.BadParameter(
-            f"Expected a {kind} such as {areas[0]}, but got {matter.unit!r}: the roles of {process.id} are at a {kind}."
+            f"Expected a {kind} such as {areas[0]}, but got {case.unit!r}: the roles of {process.id} are at a {kind}."
             if kind
-            else f"Expected no unit, but got {matter.unit!r}: no role of {process.id} is at the unit of its run. "
+            else f"Expected no unit, but got {case.unit!r}: no role of {process.id} is at the unit of its run. "
             "Leave --unit out.",
             param_hint="--unit",
         )
-    offices = offices_for(uow.session, process, [ADMIN], matter.unit)
-    if offices is None and matter.office:
-        raise click.BadParameter(
-            f"Expected none, but got {matter.office!r}: no role asks for it.", param_hint="--office"
+    offices = offices_for(uow.session, process, [ADMIN], case.unit)
+    if offices is None and case.office:
+        raise click.BadParameter(f"Expected none, but got {case.office!r}: no role asks for it.", param_hint="--office")
+    if offices is not None and case.office not in {office.code for office in offices}:
+        available = (
+            ", ".join(f"{office.code} ({office.name_th})" for office in offices)
+            or "its offices, of which there are none yet"
         )
-    if offices is not None and matter.office not in {one.code for one in offices}:
-        known = (
-            ", ".join(f"{one.code} ({one.name_th})" for one in offices) or "its offices, of which there are none yet"
-        )
-        raise click.BadParameter(f"Expected one of {known}, but got {matter.office!r}.", param_hint="--office")
+        raise click.BadParameter(f"Expected one of {available}, but got {case.office!r}.", param_hint="--office")

@@ -1,4 +1,4 @@
-"""`saanphaen validate`: whether files could be deployed, and every reason why not, without a database."""
+"""`saanphaen validate`: report every problem that would prevent a deployment, without using a database."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _NOTHING_IS_BPMN: Final = "no_process_file"
 
 
 class Verdict(IntEnum):
-    """What is to be said of a file; the number is the exit status."""
+    """The result of validating a file. The value is the command's exit status."""
 
     DEPLOYABLE = 0
     REFUSED = 1
@@ -32,21 +32,21 @@ class Verdict(IntEnum):
 
 @dataclass(slots=True)
 class _Given:
-    """What the command was given: contents by name, and what is wrong with files that cannot be opened."""
+    """The contents of the input files by name, and a problem for each file that cannot be opened."""
 
     contents: dict[str, bytes] = field(default_factory=dict)
     problems: list[Problem] = field(default_factory=list)
 
 
-def _list_rules(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:  # noqa: FBT001
-    if not asked:
+def _list_rules(ctx: click.Context, _option: click.Parameter, is_requested: bool) -> None:  # noqa: FBT001
+    if not is_requested:
         return
     from engine import GATE_RULES
 
     for rule in GATE_RULES.values():
         clause = f" (BPMN {rule.clause})" if rule.clause else ""
-        milder = f", but warning {rule.only_warns}" if rule.only_warns else ""
-        say(f"{rule.code}: {rule.severity.value}{milder}{clause}: {rule.message} · {rule.remedy}")
+        warning_note = f", but warning {rule.only_warns}" if rule.only_warns else ""
+        say(f"{rule.code}: {rule.severity.value}{warning_note}{clause}: {rule.message} · {rule.remedy}")
     ctx.exit()
 
 
@@ -83,17 +83,17 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     from web.cli.processes.validation_problems import write_problems
 
     limits = Limits(max_problems=1_000_000)
-    given = _read(dict.fromkeys(files), limits.max_bytes)
-    result = _judge(given.contents, limits, together=together)
-    asked = list(_asked_by_the_product(result.definitions, given.contents))
+    inputs = _read(dict.fromkeys(files), limits.max_bytes)
+    result = _judge(inputs.contents, limits, together=together)
+    application_problems = list(_asked_by_the_product(result.definitions, inputs.contents))
     if not product:
-        asked = [replace(problem, severity=Severity.WARNING) for problem in asked]
-    places = {name: place for place, name in enumerate(files)}
-    repeated = {problem.summary for problem in asked}
-    found = [problem for problem in result.problems if given.contents and problem.summary not in repeated]
-    problems = [*given.problems, *found, *asked]
-    problems.sort(key=lambda problem: places.get(problem.file, -1))
-    verdicts = {name: _verdict(name, result, problems, given) for name in dict.fromkeys(files)}
+        application_problems = [replace(problem, severity=Severity.WARNING) for problem in application_problems]
+    file_order = {name: index for index, name in enumerate(files)}
+    repeated = {problem.summary for problem in application_problems}
+    engine_problems = [problem for problem in result.problems if inputs.contents and problem.summary not in repeated]
+    problems = [*inputs.problems, *engine_problems, *application_problems]
+    problems.sort(key=lambda problem: file_order.get(problem.file, -1))
+    verdicts = {name: _verdict(name, result, problems, inputs) for name in dict.fromkeys(files)}
     worst = max(*verdicts.values(), _verdict_of_the_bundle(problems))
     if as_json:
         say_json(_as_json(verdicts, worst, problems))
@@ -102,20 +102,20 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     ctx.exit(int(worst))
 
 
-def _read(names: Iterable[str], most: int) -> _Given:
-    """Read files as far as the gate needs; what is no file is a problem, not an end."""
-    given = _Given()
+def _read(names: Iterable[str], max_bytes: int) -> _Given:
+    """Read each file up to just past the size limit. An unreadable file becomes a problem instead of an exception."""
+    inputs = _Given()
     for name in names:
         try:
-            given.contents[name] = _bytes_of(name, most + 1)
+            inputs.contents[name] = _bytes_of(name, max_bytes + 1)
         except (OSError, ValueError) as error:
-            given.problems.append(_cannot_be_opened(name, error))
-    return given
+            inputs.problems.append(_cannot_be_opened(name, error))
+    return inputs
 
 
-def _bytes_of(name: str, most: int) -> bytes:
+def _bytes_of(name: str, max_bytes: int) -> bytes:
     if name == _STANDARD_INPUT:
-        return sys.stdin.buffer.read(most)
+        return sys.stdin.buffer.read(max_bytes)
     path = Path(name)
     mode = path.stat().st_mode
     if stat.S_ISDIR(mode):
@@ -123,7 +123,7 @@ def _bytes_of(name: str, most: int) -> bytes:
     if not stat.S_ISREG(mode):
         raise OSError("it is no file but a device or pipe")
     with path.open("rb") as file:
-        return file.read(most)
+        return file.read(max_bytes)
 
 
 def _cannot_be_opened(name: str, error: OSError | ValueError) -> Problem:
@@ -136,18 +136,21 @@ def _cannot_be_opened(name: str, error: OSError | ValueError) -> Problem:
 def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> GateResult:
     from engine import GateResult, validate, validate_each
 
-    each = {} if together else validate_each(contents, limits=limits)
-    if not any(result.definitions or result.unreadable or result.decisions.files for result in each.values()):
-        return validate(contents, limits=limits)  # it also says that there is nothing to deploy
+    results = {} if together else validate_each(contents, limits=limits)
+    if not any(result.definitions or result.unreadable or result.decisions.files for result in results.values()):
+        return validate(contents, limits=limits)  # also reports when there is nothing to deploy
     return GateResult(
-        definitions=tuple(definitions for result in each.values() for definitions in result.definitions),
-        problems=tuple(problem for result in each.values() for problem in result.problems),
-        not_bpmn=frozenset(name for result in each.values() for name in result.not_bpmn),
+        definitions=tuple(definitions for result in results.values() for definitions in result.definitions),
+        problems=tuple(problem for result in results.values() for problem in result.problems),
+        not_bpmn=frozenset(name for result in results.values() for name in result.not_bpmn),
     )
 
 
 def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
-    """Apply the application's rules. They know its own tables by bare file name, also without their process."""
+    """Apply the application's rules.
+
+    The application's decision tables are recognised by file name, and are checked even without their process.
+    """
     from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
     from workflows.processes.deploy_rules.declarations import declared_rules
     from workflows.processes.deploy_rules.table_contracts import contract_problems
@@ -164,10 +167,14 @@ def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[
     return (replace(problem, file=paths.get(problem.file, problem.file)) for problem in problems)
 
 
-def _verdict(name: str, result: GateResult, problems: Iterable[Problem], given: _Given) -> Verdict:
-    if name not in given.contents or name in result.not_bpmn:
+def _verdict(name: str, result: GateResult, problems: Iterable[Problem], inputs: _Given) -> Verdict:
+    if name not in inputs.contents or name in result.not_bpmn:
         return Verdict.UNREADABLE
-    return Verdict.REFUSED if any(_refuses(found) and found.file == name for found in problems) else Verdict.DEPLOYABLE
+    return (
+        Verdict.REFUSED
+        if any(_refuses(problem) and problem.file == name for problem in problems)
+        else Verdict.DEPLOYABLE
+    )
 
 
 def _verdict_of_the_bundle(problems: Iterable[Problem]) -> Verdict:
@@ -185,6 +192,6 @@ def _as_json(verdicts: Mapping[str, Verdict], worst: Verdict, problems: Sequence
         "status": worst.name.lower(),
         "files": [{"file": name, "status": verdict.name.lower()} for name, verdict in verdicts.items()],
         "problems": [
-            {"element": told["element_id"], **{key: told[key] for key in _TOLD}} for told in map(asdict, problems)
+            {"element": fields["element_id"], **{key: fields[key] for key in _TOLD}} for fields in map(asdict, problems)
         ],
     }

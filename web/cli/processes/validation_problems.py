@@ -1,4 +1,4 @@
-"""What the deploy gate found, one line a problem, for commands that show it."""
+"""Prints the problems that deployment validation found, one per line."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ _NOWHERE: Final = "-"
 
 
 def write_problems(problems: Iterable[Problem]) -> None:
-    """Write `file:element: rule: message · remedy` for each; a warning says so before its rule."""
+    """Print each problem as `file:element: rule: message · remedy`. Warnings have `warning:` before the rule."""
     for problem in problems:
         say(in_one_line(problem))
 
 
 def in_one_line(problem: Problem) -> str:
-    """Return a problem as one line, whatever the file's names and ids hold."""
+    """Format a problem as one line, even if names or IDs contain line breaks."""
     kind = "" if problem.severity == "error" else f"{problem.severity}: "
     place = f"{problem.file or _NOWHERE}:{problem.element_id or _line(problem)}"
     return " ".join(f"{place}: {kind}{problem.rule}: {problem.message} · {problem.remedy}".split())

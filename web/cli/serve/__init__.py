@@ -1,4 +1,4 @@
-"""`saanphaen serve`: the pages, by waitress in several processes."""
+"""`saanphaen serve`: run the web application with waitress in several processes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import click
     help="The maximum number of threads per process. Default: SAANPHAEN_THREADS.",
 )
 @click.option("--with-parent", is_flag=True, hidden=True)  # ends with the process that started it
-@click.option("--socket", type=int, hidden=True)  # listens already, handed over by the process that started it
+@click.option("--socket", type=int, hidden=True)  # a listening socket inherited from the parent process
 def command(*, workers: int | None, threads: int | None, with_parent: bool, socket: int | None) -> None:
     """Run the web server on SAANPHAEN_HOST and SAANPHAEN_PORT.
 

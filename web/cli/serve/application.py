@@ -1,4 +1,4 @@
-"""The application as it is served: it is built once, and each forked process opens its own database connections."""
+"""Builds the application once and serves it from forked processes, each with its own database connections."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from workflows.install import open_engine
 
 
 def make_application(settings: Settings) -> Flask:
-    """Open the engine of the installation and make the application on it.
+    """Open the installation's engine and create the Flask application.
 
     Raises:
-        DatabaseUnavailable: The database does not answer, or is of another revision.
-        DemoRefused: Demo mode on a database that the demo did not make.
+        DatabaseUnavailable: The database does not respond or has another schema revision.
+        DemoRefused: Demo mode is set, but the demo did not create the database.
         AssetsMissing: The front end has not been built.
     """
     manifest()
@@ -37,9 +37,9 @@ def make_application(settings: Settings) -> Flask:
 
 
 def serve(settings: Settings, *, workers: int, threads: int, door: int | None = None) -> None:
-    """Serve until a signal ends it; what would stop every process is told before the first one starts.
+    """Serve until a signal arrives. Errors that would stop every process are raised before the first one starts.
 
-    A socket that listens already is used as the `door`, by its number.
+    If `door` is given, it is the file descriptor of a socket that is already listening.
     """
     app = make_application(settings)
     warm_up(app)
@@ -47,15 +47,15 @@ def serve(settings: Settings, *, workers: int, threads: int, door: int | None = 
     advice = "Stop what uses it, or set SAANPHAEN_PORT."
     listener = listening(settings.host, settings.port, advice) if door is None else socket.socket(fileno=door)
     log.info("serving", database=shown(settings.database_url), host=settings.host, port=settings.port)
-    opened = partial(_opened, app, settings)
-    run_processes(opened, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
+    open_app = partial(_opened, app, settings)
+    run_processes(open_app, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
 
 
 @contextmanager
 def _opened(app: Flask, settings: Settings) -> Iterator[Flask]:
     _ensure_same_schema(settings)
     yield app
-    app.extensions["saanphaen"].engine.close()  # SQLite's journal is written back by who goes last
+    app.extensions["saanphaen"].engine.close()  # the last process to close merges SQLite's journal
 
 
 def _ensure_same_schema(settings: Settings) -> None:
@@ -64,10 +64,10 @@ def _ensure_same_schema(settings: Settings) -> None:
     A process that replaces another one inherits the application, and so has not opened the engine itself.
 
     Raises:
-        DatabaseUnavailable: The database does not answer, or is of another revision.
+        DatabaseUnavailable: The database does not respond or has another schema revision.
     """
-    patience = settings.database_patience
-    revision = revision_at(settings.database_url, patience=patience.total_seconds() if patience else None)
+    timeout = settings.database_patience
+    revision = revision_at(settings.database_url, patience=timeout.total_seconds() if timeout else None)
     if revision != head_revision():
         log.error("schema_changed", found=revision, expected=head_revision())
         raise DatabaseUnavailable(

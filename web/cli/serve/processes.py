@@ -1,4 +1,7 @@
-"""Several processes at one socket: one that ends is replaced, SIGHUP replaces all, SIGTERM loses no request."""
+"""Supervises the web processes, which share one listening socket.
+
+A process that exits is replaced. SIGHUP replaces all processes, and SIGTERM stops them without losing requests.
+"""
 
 from __future__ import annotations
 
@@ -24,60 +27,62 @@ from web.cli.serve.server import BACKLOG, Server
 from web.core.config.databases import sqlite_file
 from web.core.runtime.logs import log
 
-_LONGEST_GOODBYE: Final = 8  # seconds that requests in hand have when the server is stopped
-_LONGEST_HANG: Final = 120  # seconds after which a process that looks after nobody is ended
-_PULSE: Final = 0.1  # seconds between two looks at processes and signals
-_UNDER_WAY: Final = 0.2  # seconds that it takes to let in who is at the door
+_LONGEST_GOODBYE: Final = 8  # seconds that requests in progress have to finish
+_LONGEST_HANG: Final = 120  # seconds after which a process that no longer polls its connections is killed
+_PULSE: Final = 0.1  # between checks of processes and signals
+_UNDER_WAY: Final = 0.2  # for TCP handshakes in progress to complete
 _AT_ONCE: Final = frozenset({signal.SIGINT, signal.SIGQUIT})
 _STOPS: Final = _AT_ONCE | {signal.SIGTERM}
-_NOT_BEGUN: Final = 3  # status of a process that could not open the application
-_LEFT_LYING: Final = 20_000  # objects, before Python looks for those that hold only each other; its own number is 700
+_NOT_BEGUN: Final = 3  # the exit status of a process that could not open the application
+_LEFT_LYING: Final = 20_000  # allocations between garbage collections; Python's default is 700
 _M_ARENA_MAX: Final = -8  # glibc's malloc.h
 _SO_ATTACH_FILTER: Final = 26  # Linux; Python does not name it
 
 
 def listening(host: str, port: int, advice: str) -> socket.socket:
-    """Take a port; who cannot have it is given the advice."""
-    door = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
-    door.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    """Return a socket that listens on a port. If that fails, the error message includes `advice`."""
+    listener = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:
-        door.bind((host, port))
-        door.listen(BACKLOG)
+        listener.bind((host, port))
+        listener.listen(BACKLOG)
     except OSError as error:
-        door.close()
-        told = f"Expected port {port} of {host} to be free, but: {error.strerror}. {advice}"
-        raise click.ClickException(told) from error
-    return door
+        listener.close()
+        message = f"Expected port {port} of {host} to be free, but: {error.strerror}. {advice}"
+        raise click.ClickException(message) from error
+    return listener
 
 
 def run_processes(
     opened: Callable[[], AbstractContextManager[Flask]],
-    door: socket.socket,
+    listener: socket.socket,
     database_url: str,
     *,
     workers: int,
     threads: int,
     owns_door: bool = False,
 ) -> None:
-    """Let so many processes serve the application that each opens for itself, until a signal ends them and this one."""
-    signals: set[int] = set()  # each process goes on with a copy of its own
-    for number in (*_STOPS, signal.SIGHUP):
-        signal.signal(number, lambda number, _frame: signals.add(number))
-    signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by what rotates logs; ours is no file that would be reopened
-    with suppress(AttributeError):  # glibc keeps freed memory for each thread, though Python's threads take turns
+    """Serve from `workers` processes, each of which opens the application itself, and exit on a stop signal."""
+    signals: set[int] = set()  # each forked process has its own copy
+    for signal_number in (*_STOPS, signal.SIGHUP):
+        signal.signal(signal_number, lambda signal_number, _frame: signals.add(signal_number))
+    signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by log rotation, but there is no log file to reopen
+    with suppress(AttributeError):  # glibc keeps freed memory per thread, which is wasted under the GIL
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     gc.collect()  # so that the processes inherit no garbage
-    watcher = os.getpid()
+    supervisor_pid = os.getpid()
 
     def work() -> None:
         status = _NOT_BEGUN
         try:
             with opened() as app:
                 status = 1
-                # Other databases are waited for, and other requests may compute meanwhile.
-                in_turn = sqlite_file(database_url) is not None
-                _work(Server(app, door, workers=workers, threads=threads, in_turn=in_turn), signals, watcher)
-        except Exception as error:  # noqa: BLE001 - logged without what it says
+                # SQLite requests run one at a time. With a database server, one can compute while another waits.
+                is_sqlite = sqlite_file(database_url) is not None
+                _work(
+                    Server(app, listener, workers=workers, threads=threads, in_turn=is_sqlite), signals, supervisor_pid
+                )
+        except Exception as error:  # noqa: BLE001 - logged without its message
             log.error("web_process_failed", kind=type(error).__name__, exc_info=error)
             os._exit(status)
         leave()
@@ -85,8 +90,8 @@ def run_processes(
     _keep_serving(work, workers, signals)
     log.info("serving_stops", at_once=bool(signals & _AT_ONCE))
     if owns_door:
-        _ignore_greetings(door)
-    door.close()
+        _ignore_greetings(listener)
+    listener.close()
     _stop(signal.SIGINT if signals & _AT_ONCE else signal.SIGTERM)
     if not signals & _STOPS:
         raise click.ClickException("Expected processes that serve, but one could not begin: the log says why.")
@@ -94,7 +99,7 @@ def run_processes(
 
 
 def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> None:
-    """Keep so many processes at work until a signal stops it, or one of them cannot begin."""
+    """Keep `workers` processes running until a stop signal arrives or one of them fails to start."""
     serving: list[BaseProcess] = []
     while not signals & _STOPS:
         alive = multiprocessing.active_children()
@@ -116,47 +121,49 @@ def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> 
 
 def tune_collector() -> None:
     """Set up the garbage collector of a process that serves pages."""
-    # A page makes thousands and leaves none: a twentieth less work for a request. To look through all holds up
-    # the request that meets it for 30 ms: one in a thousand, and the program itself is left out.
+    # A request allocates thousands of objects and leaves no cycles, so a high threshold saves about 5% of its work. A
+    # full collection delays a request by 30 ms, so it runs for one request in a thousand and skips the frozen program.
     gc.set_threshold(_LEFT_LYING, 10, 100)
     gc.collect()
     gc.freeze()
 
 
-def _work(server: Server, signals: set[int], watcher: int) -> None:
+def _work(server: Server, signals: set[int], supervisor_pid: int) -> None:
     tune_collector()
-    while not signals & _STOPS and os.getppid() == watcher:
-        signal.alarm(_LONGEST_HANG)  # nobody handles it: it ends the process
+    while not signals & _STOPS and os.getppid() == supervisor_pid:
+        signal.alarm(_LONGEST_HANG)  # SIGALRM has no handler, so it kills a hanging process
         server.look_after_lines()
     server.close_door()
-    until = time.monotonic() + _LONGEST_GOODBYE
-    while server.lines() and time.monotonic() < until and not signals & _AT_ONCE:
+    deadline = time.monotonic() + _LONGEST_GOODBYE
+    while server.lines() and time.monotonic() < deadline and not signals & _AT_ONCE:
         server.look_after_lines()
 
 
-def _stop(number: int) -> None:
+def _stop(signal_number: int) -> None:
     processes = multiprocessing.active_children()
     for process in processes:
         if process.pid is not None:
-            os.kill(process.pid, number)
-    until = time.monotonic() + _LONGEST_GOODBYE + 1
+            os.kill(process.pid, signal_number)
+    deadline = time.monotonic() + _LONGEST_GOODBYE + 1
     for process in processes:
-        process.join(max(0, until - time.monotonic()))
+        process.join(max(0, deadline - time.monotonic()))
         process.kill()
         process.join()
 
 
-def _ignore_greetings(door: socket.socket) -> None:
-    """Answer no new callers, while those who are being let in come in; Linux only.
+def _ignore_greetings(listener: socket.socket) -> None:
+    """Drop new connection attempts, and wait for handshakes in progress to complete. This works only on Linux.
 
-    A caller whose greeting is answered just as the door closes would be cut off. One whose greeting is not answered
-    knocks again after a second, and is refused, or is let in by whoever serves there by then.
+    A client whose handshake completes just as the socket closes would be disconnected. A client whose SYN is dropped
+    retries after a second, and is then either refused or accepted by the next server.
     """
     if sys.platform == "linux":
-        # Of a segment: load the byte with the flags; where SYN is set, drop it, else take it whole.
-        steps = ((0x30, 0, 0, 13), (0x45, 0, 1, 0x02), (0x06, 0, 0, 0), (0x06, 0, 0, 0x40000))
-        program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
-        given = struct.pack("HL", len(steps), ctypes.addressof(program))
+        # A BPF filter that loads the TCP flags, drops the segment if SYN is set, and otherwise accepts it.
+        instructions = ((0x30, 0, 0, 13), (0x45, 0, 1, 0x02), (0x06, 0, 0, 0), (0x06, 0, 0, 0x40000))
+        program = ctypes.create_string_buffer(
+            b"".join(struct.pack("HBBI", *instruction) for instruction in instructions)
+        )
+        filter_program = struct.pack("HL", len(instructions), ctypes.addressof(program))
         with suppress(OSError):
-            door.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, given)
+            listener.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, filter_program)
         time.sleep(_UNDER_WAY)

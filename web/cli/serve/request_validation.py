@@ -1,4 +1,4 @@
-"""What is refused before any page is asked: requests that could be read in two ways, and bodies that nobody takes."""
+"""Rejects ambiguous HTTP requests and oversized bodies before they reach the application."""
 
 from __future__ import annotations
 
@@ -22,32 +22,32 @@ from web.core.http.request_limits import API_PATHS, MAX_REQUEST_LINE, ORDINARY
 from web.core.http.security_headers import SERVER_ERROR_PAGE, headers_of
 from web.core.runtime.logs import log
 
-LONGEST_HEAD: Final = 64 * 1024  # bytes
+LONGEST_HEAD: Final = 64 * 1024
 _FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
 _FOLDED: Final = re.compile(rb"\r\n[ \t]")
 _CODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
 
 
 class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
-    """Reads a request as waitress does, but more strictly, and keeps no more of it than a page could take."""
+    """A stricter version of waitress's request parser, which stores no more of a body than a view would accept."""
 
-    path = ""  # waitress asks for it also where there is none
+    path = ""  # waitress reads this even if the request has no path
     error: Error | None
     completed: bool
     expect_continue: bool
 
     def __init__(self, most_taken: Callable[[str], int], adjustments: Any) -> None:
         super().__init__(adjustments)
-        self.begun_at = time.time()  # noqa: TID251 - as waitress keeps it
-        self._most_taken = most_taken  # bytes, of who brings these cookies
+        self.begun_at = time.time()  # noqa: TID251 - the clock that waitress uses
+        self._most_taken = most_taken  # maps a Cookie header to that user's limit in bytes
         self._most = ORDINARY
 
     @override
     def received(self, data: bytes) -> int:
-        used = len(data)
+        consumed = len(data)
         try:
-            used = super().received(data)
-        except ValueError:  # a number or a host that Python does not read
+            consumed = super().received(data)
+        except ValueError:  # a number or host that Python cannot parse
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidValue")
         except OSError:  # large bodies are kept in the temporary folder
             self._refuse(HTTPStatus.SERVICE_UNAVAILABLE, "NoRoomOnDisk")
@@ -60,7 +60,7 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
         if self.completed:
             self.expect_continue = False
         is_last = self.completed and (self.error or self.headers.get("CONNECTION") == "close")
-        return len(data) if is_last else used
+        return len(data) if is_last else consumed
 
     @override
     def parse_header(self, header_plus: bytes) -> None:
@@ -76,12 +76,12 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
             self._refuse(HTTPStatus.BAD_REQUEST, "TwoLengths")
         elif self.chunked or self.content_length > ORDINARY:
             self._most = self._most_taken(self.headers.get("COOKIE", ""))
-            if self.content_length > self._most:  # the page sees the length, and says in its words that it is too much
+            if self.content_length > self._most:  # the application sees the length and shows its own error
                 self.body_rcv = self._keep_ends() if self._most > ORDINARY and not self.expect_continue else None
                 self.headers["CONNECTION"] = "close"
 
     def _keep_ends(self) -> FixedStreamReceiver:
-        """Listen to who has signed in and is sending anyway: the page gives back what they have typed."""
+        """Keep the start and end of a signed-in user's oversized body, so that the form can restore their input."""
         self._most = self.content_length if self.content_length <= MOST_DISCARDED else END
         return FixedStreamReceiver(self._most, Ends())
 
@@ -96,21 +96,24 @@ class _Fault(Error):  # type: ignore[misc]  # waitress has no types
 
 
 class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
-    """Says what kind of trouble it is and nothing of what was sent, with the headers of every answer."""
+    """Sends an error response with the standard security headers. It never repeats any part of the request."""
 
     @override
     def execute(self) -> None:
         error = self.request.error
-        structlog.contextvars.clear_contextvars()  # of the request before, which the same thread answered
+        structlog.contextvars.clear_contextvars()  # left by this thread's previous request
         log.info("request_unreadable", kind=getattr(error, "kind", type(error).__name__), status=error.code)
         self.version, self.status = "1.1", f"{error.code} {HTTPStatus(error.code).phrase}"
-        known, path = server_error(error.code), getattr(self.request, "path", "")
-        body, content_type = known.html.encode(), "text/html; charset=utf-8"
+        error_page, path = server_error(error.code), getattr(self.request, "path", "")
+        body, content_type = error_page.html.encode(), "text/html; charset=utf-8"
         if api := API_PATHS.match(path):
             from web.api.common.problems import ApiProblem
 
             detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
-            body, content_type = ApiProblem(error.code, known.code, detail).body(api[0]), "application/problem+json"
+            body, content_type = (
+                ApiProblem(error.code, error_page.code, detail).body(api[0]),
+                "application/problem+json",
+            )
         self.response_headers += [("Content-Type", content_type), *headers_of(SERVER_ERROR_PAGE)]
         self.content_length = len(body)
         self.set_close_on_finish()

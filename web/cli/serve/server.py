@@ -1,6 +1,6 @@
-"""waitress in one process: how it is set, and which lines of callers it keeps.
+"""Configures waitress in one web process, and decides which client connections stay open.
 
-waitress gives a thread only to a request that has arrived whole, and sends answers without one.
+waitress assigns a thread to a request only when it has arrived completely, and needs no thread to send the response.
 """
 
 from __future__ import annotations
@@ -29,27 +29,27 @@ from web.core.config.settings import MOST_DISCARDED
 from web.core.http.request_limits import most_taken
 from web.core.runtime.cpu_slots import ABANDONED
 
-BACKLOG: Final = 2048  # callers that the system keeps at the door
-_MOST_LINES: Final = 1000  # of one process
-_FILES_OF_A_LINE: Final = 4  # itself, and what it brings and takes
-_MOST_UPLOADS: Final = 32  # large and slow requests that are on their way to one process
-_LARGE: Final = 64 * 1024  # bytes
-_SLOW: Final = 10  # seconds
-_KEPT_ALIVE: Final = 5  # seconds between two requests, and in which who was answered last may close the line
-_LAST_CALL: Final = 2  # seconds for another request on a line, once the server is stopped
-_LONGEST_HEAD: Final = 30  # seconds until the head of a request is there
-_LONGEST_SILENCE: Final = 60  # seconds without a byte, of who sends a body or takes an answer
-_PULSE: Final = 0.2  # seconds after which a process looks for signals, and at the time
-_HESITATES: Final = 0.0002  # seconds for each who is there already, so that an emptier process is quicker
-_MANY: Final = 5  # from here on it makes no difference
+BACKLOG: Final = 2048  # connections that the kernel queues until they are accepted
+_MOST_LINES: Final = 1000  # per process
+_FILES_OF_A_LINE: Final = 4  # the socket, and the files for its request and response
+_MOST_UPLOADS: Final = 32  # large, slow requests that one process receives at a time
+_LARGE: Final = 64 * 1024
+_SLOW: Final = 10
+_KEPT_ALIVE: Final = 5  # seconds between requests, and for the client to close after the last response
+_LAST_CALL: Final = 2  # seconds for one more request on a connection after shutdown begins
+_LONGEST_HEAD: Final = 30  # seconds for a request's headers to arrive
+_LONGEST_SILENCE: Final = 60  # seconds without progress while a body or response is transferred
+_PULSE: Final = 0.2  # between checks for signals and timeouts
+_HESITATES: Final = 0.0002  # seconds per open connection, so that a less busy process accepts first
+_MANY: Final = 5  # more connections than this add no further delay
 
 
 class Server:
-    """Lets callers in, and makes room: whoever has been silent for longest goes when there are too many."""
+    """Accepts connections and, at the limit, closes the one that has been idle longest."""
 
     def __init__(self, app: Flask, door: socket.socket, *, workers: int, threads: int, in_turn: bool) -> None:
         self.app = app
-        self.closed_at = math.inf  # when the door was closed
+        self.closed_at = math.inf  # when the listening socket was closed
         self._door = door
         self._hesitates = _HESITATES if workers > 1 else 0
         self._swept_at = 0.0
@@ -63,38 +63,40 @@ class Server:
             threads=self.turns.threads,
             backlog=BACKLOG,
             ident="saanphaen",
-            clear_untrusted_proxy_headers=False,  # SAANPHAEN_TRUSTED_PROXIES says how many are believed
-            connection_limit=sys.maxsize,  # it would keep newcomers out instead of the silent
+            clear_untrusted_proxy_headers=False,  # SAANPHAEN_TRUSTED_PROXIES decides which are trusted
+            connection_limit=sys.maxsize,  # waitress's limit would block new clients instead of idle ones
             max_request_header_size=LONGEST_HEAD,
-            max_request_body_size=sys.maxsize,  # the reader knows the limit of each request
-            outbuf_high_watermark=sys.maxsize,  # no thread waits for who does not take an answer
+            max_request_body_size=sys.maxsize,  # the request parser applies a limit to each request
+            outbuf_high_watermark=sys.maxsize,  # a client that reads slowly must not block a thread
             recv_bytes=32 * 1024,
             log_socket_errors=False,
         )
         self._waitress.channel_class = partial(Line, self)
         self._accept, self._waitress.handle_accept = self._waitress.handle_accept, self._let_in
-        logging.getLogger("waitress.queue").setLevel(logging.ERROR)  # that requests wait is usual
+        logging.getLogger("waitress.queue").setLevel(logging.ERROR)  # queued requests are normal
         logging.getLogger("waitress").addFilter(_without_names)
 
     def lines(self) -> list[Line]:
-        """Return the lines that are open."""
+        """Return the open connections."""
         return list(self._waitress.active_channels.values())
 
     def look_after_lines(self) -> None:
-        """Wait a moment for something to read or to send, and do it; now and then, close lines whose time is over."""
-        soon = self.turns.make_way() if self._waitress.task_dispatcher.queue else None
-        wasyncore.loop(min(soon or _PULSE, _PULSE), use_poll=True, map=self._watched, count=1)
+        """Run one iteration of the I/O loop, and periodically close timed-out connections and excess slow uploads."""
+        next_check = self.turns.make_way() if self._waitress.task_dispatcher.queue else None
+        wasyncore.loop(min(next_check or _PULSE, _PULSE), use_poll=True, map=self._watched, count=1)
         now = _now()
         if abs(now - self._swept_at) >= _PULSE:
             self._swept_at = now
-            for line in self._waited_for():
-                if line.is_overdue(now):
-                    line.cut()
-            for line in [line for line in self._waited_for() if line.is_slow_upload(now)][:-_MOST_UPLOADS]:
-                line.cut()
+            for connection in self._waited_for():
+                if connection.is_overdue(now):
+                    connection.cut()
+            for connection in [connection for connection in self._waited_for() if connection.is_slow_upload(now)][
+                :-_MOST_UPLOADS
+            ]:
+                connection.cut()
 
     def close_door(self) -> None:
-        """Let in who has come that far and nobody else; from now on every answer says that its line is closed."""
+        """Accept the queued connections and stop listening. Every later response closes its connection."""
         self.closed_at = _now()
         for _ in range(BACKLOG):
             if not select.select([self._door], [], [], 0)[0]:
@@ -104,28 +106,33 @@ class Server:
         self._door.close()
 
     def _let_in(self) -> None:
-        """Leave newcomers to a process that has less to look after: a browser stays with the one that let it in."""
-        there = len(self._waitress.active_channels)
-        if there >= self._most_lines:
-            silent = self._waited_for()
-            if not silent:
+        """Accept a connection after a short delay that lets a less busy process take it first.
+
+        This balances the load, because a browser stays with the process that accepted its connection.
+        """
+        open_count = len(self._waitress.active_channels)
+        if open_count >= self._most_lines:
+            idle = self._waited_for()
+            if not idle:
                 time.sleep(_HESITATES * _MANY)
                 return
-            silent[0].cut()
-        if there and self._hesitates:
-            time.sleep(self._hesitates * min(there, _MANY))
+            idle[0].cut()
+        if open_count and self._hesitates:
+            time.sleep(self._hesitates * min(open_count, _MANY))
         self._accept()
 
     def _waited_for(self) -> list[Line]:
-        """Return the lines on which it is the caller's turn, the longest silence first."""
-        return sorted((line for line in self.lines() if not line.requests), key=attrgetter("last_activity"))
+        """Return the connections that are waiting for the client, the longest idle first."""
+        return sorted(
+            (connection for connection in self.lines() if not connection.requests), key=attrgetter("last_activity")
+        )
 
     def _set_threads(self, count: int) -> None:
         self._waitress.task_dispatcher.set_thread_count(count)
 
 
 class Answer(WSGITask):  # type: ignore[misc]  # waitress has no types
-    """An answer that is the last of its line when the server stops, or when the one before has not been taken."""
+    """A response that closes its connection if the server is stopping or the previous response is still unsent."""
 
     @override
     def get_environment(self) -> Any:
@@ -148,34 +155,41 @@ class Answer(WSGITask):  # type: ignore[misc]  # waitress has no types
 
 
 class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
-    """A caller's connection. After the last answer it takes what still comes: else the system withdraws the answer."""
+    """A client's connection.
+
+    After the last response, it reads and discards further input. Otherwise the kernel would reset the connection, and
+    the client could lose the response.
+    """
 
     task_class = Answer
     error_task_class = Refusal
     will_close: bool
 
-    def __init__(self, owner: Server, *given: Any, **named: Any) -> None:
-        super().__init__(*given, **named)
+    def __init__(self, owner: Server, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.owner = owner
         self.parser_class = partial(Reader, partial(most_taken, owner.app))
-        self._discarded: int | None = None  # bytes since the last answer
+        self._discarded: int | None = None  # bytes discarded since the last response
 
     def is_overdue(self, now: float) -> bool:
-        """Tell whether the caller has kept us waiting for too long."""
+        """Return whether the client has exceeded the timeout for the connection's current state."""
         if self._discarded is not None:
-            until = self.last_activity + _KEPT_ALIVE
+            deadline = self.last_activity + _KEPT_ALIVE
         elif self.total_outbufs_len or (self.request and self.request.headers_finished):
-            until = self.last_activity + _LONGEST_SILENCE
+            deadline = self.last_activity + _LONGEST_SILENCE
         elif self.request:
-            until = self.request.begun_at + _LONGEST_HEAD
-        elif self.last_activity == self.creation_time:  # browsers open lines ahead of need
-            until = min(self.creation_time + _LONGEST_HEAD, self.owner.closed_at + _KEPT_ALIVE)
+            deadline = self.request.begun_at + _LONGEST_HEAD
+        elif self.last_activity == self.creation_time:  # browsers open connections in advance
+            deadline = min(self.creation_time + _LONGEST_HEAD, self.owner.closed_at + _KEPT_ALIVE)
         else:
-            until = min(self.last_activity + _KEPT_ALIVE, self.owner.closed_at + _LAST_CALL)
-        return bool(until < now)
+            deadline = min(self.last_activity + _KEPT_ALIVE, self.owner.closed_at + _LAST_CALL)
+        return bool(deadline < now)
 
     def is_abandoned(self) -> bool:
-        """Tell whether the server is stopping or the client has disconnected. waitress reads nothing meanwhile."""
+        """Return whether the server is stopping or the client has disconnected.
+
+        This peeks at the socket, because waitress does not read it while a request is being served.
+        """
         connection = self.socket
         try:
             return self.owner.closed_at < math.inf or connection is None or not connection.recv(1, socket.MSG_PEEK)
@@ -183,11 +197,11 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
             return not isinstance(error, BlockingIOError)
 
     def is_slow_upload(self, now: float) -> bool:
-        """Tell whether a large request has been on its way for long; it takes memory or disk meanwhile."""
+        """Return whether a large request, which occupies memory or disk, has been arriving for a long time."""
         return bool(self.request and self.request.body_bytes_received > _LARGE and self.request.begun_at + _SLOW < now)
 
     def cut(self) -> None:
-        """Close the line at once, and drop what has come of a request."""
+        """Close the connection immediately, and discard any partly received request."""
         if self.request:
             self.request.close()
         super().handle_close()
@@ -216,19 +230,19 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
 
 
 def _now() -> float:
-    return time.time()  # noqa: TID251 - as waitress keeps it
+    return time.time()  # noqa: TID251 - the clock that waitress uses
 
 
 def _room_for_lines() -> int:
-    """Return how many lines this process can keep, after asking for as many open files as it may have."""
-    allowed, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-    wanted = _MOST_LINES * _FILES_OF_A_LINE
-    allowed = max(allowed, wanted if most == resource.RLIM_INFINITY else min(wanted, most))
-    resource.setrlimit(resource.RLIMIT_NOFILE, (allowed, most))
-    return min(_MOST_LINES, allowed // _FILES_OF_A_LINE)
+    """Raise the limit on open files as far as needed and allowed, and return how many connections fit in it."""
+    soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    needed = _MOST_LINES * _FILES_OF_A_LINE
+    soft_limit = max(soft_limit, needed if hard_limit == resource.RLIM_INFINITY else min(needed, hard_limit))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft_limit, hard_limit))
+    return min(_MOST_LINES, soft_limit // _FILES_OF_A_LINE)
 
 
 def _without_names(record: logging.LogRecord) -> bool:
-    """Let the log have waitress's troubles, but not its words: they quote addresses, which may hold secrets."""
+    """Keep waitress's warnings and errors but replace their text, which can quote URLs that contain secrets."""
     record.msg, record.args, record.place = "server_trouble", (), record.funcName
     return record.levelno >= logging.WARNING

@@ -1,7 +1,7 @@
 """Prepares the application before the web processes are forked, so that their first visitors do not wait for it.
 
 Rendering a page once loads its templates, translations and diagrams, and compiles its queries. The processes share the
-result. No list of these is kept, because it would fall behind the pages.
+result. Rendering is used instead of a list of things to load, which would become outdated.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def warm_up(app: Flask) -> None:
     for process_id in _PROCESSES:
         try:
             _render_a_task(app, process_id)
-        except Exception as error:  # noqa: BLE001 - the page will report its own error to whoever opens it
+        except Exception as error:  # noqa: BLE001 - the page reports the error when a user opens it
             log.info("warm_up_skipped", kind=type(error).__name__)
 
 
@@ -35,10 +35,10 @@ def _render_a_task(app: Flask, process_id: str) -> None:
     with app.test_request_context():
         tasks = composition().engine.tasks(process_id=process_id, limit=_TASKS_TRIED)
         with reading() as read:
-            found = next(((task, owner) for task in tasks if (owner := _owner_of(read, task))), None)
-        if found is None:
+            task_and_owner = next(((task, owner) for task in tasks if (owner := _owner_of(read, task))), None)
+        if task_and_owner is None:
             return
-        task, owner = found
+        task, owner = task_and_owner
         path = url_for("tasks.show", task_id=task.id)
     # As a prefetch, it can record nothing in the owner's name. No session is stored, and no request is logged.
     with app.test_request_context(path, headers={PREFETCH_HEADER: "1"}):

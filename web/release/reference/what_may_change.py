@@ -40,8 +40,8 @@ def _rows(contract: Contract, process: Process) -> Iterator[str]:
         fixed = [f"**Required by law:** {_english(laws[step.id])}."] if step.id in laws else []
         for requirement in contract.requirements:
             if requirement.action == action:
-                what = requirement_words(requirement, lambda other: _english(contract.title(other)))
-                fixed.append(f"**{what}** {requirement.reason.english}")
+                description = requirement_words(requirement, lambda other: _english(contract.title(other)))
+                fixed.append(f"**{description}** {requirement.reason.english}")
         if step.user_task or action or fixed:
             yield f"| {_name(step)} | {f'`{action.name}`' if action else ''} | {'<br>'.join(fixed) or 'Nothing.'} |"
 

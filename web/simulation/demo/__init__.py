@@ -10,8 +10,8 @@ from web.core.demo_clock import DemoClock
 
 def register(app: Flask) -> None:
     """Register the demo tools if the engine runs on the demo clock, which only a demo database gets."""
-    parts: Composition = app.extensions[EXTENSION]
-    if parts.settings.demo and isinstance(parts.engine.clock, DemoClock):
+    composition: Composition = app.extensions[EXTENSION]
+    if composition.settings.demo and isinstance(composition.engine.clock, DemoClock):
         from web.simulation.demo.views import install_demo  # a real installation does not load the invented people
 
         install_demo(app)

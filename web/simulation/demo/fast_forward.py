@@ -30,14 +30,14 @@ _LONGEST_JUMP: Final = dt.timedelta(days=90)
 
 
 class FastForward:
-    """Does the worker's part during a jump, so that the results exist when the next page loads."""
+    """Advances the clock and runs the worker's jobs, so that their results exist when the next page loads."""
 
     def __init__(self, app: Flask) -> None:
-        parts: Composition = app.extensions[EXTENSION]
-        assert isinstance(parts.engine.clock, DemoClock)
-        self._engine, self._clock = parts.engine, parts.engine.clock
-        transports = {Channel.EMAIL: Mail(parts.settings)}
-        self._courier = Courier(parts.engine, transports, lambda: app, site=parts.settings.site_url)
+        composition: Composition = app.extensions[EXTENSION]
+        assert isinstance(composition.engine.clock, DemoClock)
+        self._engine, self._clock = composition.engine, composition.engine.clock
+        transports = {Channel.EMAIL: Mail(composition.settings)}
+        self._courier = Courier(composition.engine, transports, lambda: app, site=composition.settings.site_url)
 
     def to_next_working_day(self) -> None:
         """Advance to the morning of the next working day."""

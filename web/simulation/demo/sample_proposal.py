@@ -22,7 +22,7 @@ _NOTE: Final = (
 
 def add_sample_proposal(engine: ProcessEngine) -> Draft:
     """Insert the review before the governor's signature, and propose it as the first administrator."""
-    refresh(engine)  # so that its page has observed durations before the worker first runs
+    refresh(engine)  # so that the proposal's page has observed durations before the worker first runs
     with engine.unit_of_work(Actor(ADMINISTRATOR, capacity=ADMIN, groups=frozenset({ADMIN}))) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("provincial-plan").id, title=_TITLE)
         edit = insert_step(uow.drafts.files(draft.id), "provincial-plan.bpmn", _REVIEW, before="sign_submission")

@@ -79,9 +79,9 @@ def read_email(read: Reading, file: Path) -> Email:
     message = message_from_bytes(file.read_bytes(), policy=policy.default)
     plain, address = message.get_body(("plain",)), str(message["To"])
     body = _split_links(plain.get_content().strip() if plain is not None else "")
-    ids = [int(found[1]) for span in body if (found := _NOTIFICATION.match(span.path))]
-    notifications = read.session.scalars(select(Notification).where(Notification.id.in_(ids))).all()
-    groups = {json.loads(each.facts).get("group") for each in notifications}
+    notification_ids = [int(match[1]) for span in body if (match := _NOTIFICATION.match(span.path))]
+    notifications = read.session.scalars(select(Notification).where(Notification.id.in_(notification_ids))).all()
+    groups = {json.loads(notification.facts).get("group") for notification in notifications}
     person = read.session.scalar(select(Person.id).where(Person.email == address).limit(1)) or ""
     positions = directory().capacities_of(read.session, person, read.now)
     return Email(
@@ -89,9 +89,9 @@ def read_email(read: Reading, file: Path) -> Email:
         sent_at=message["Date"].datetime,
         address=address,
         person=person,
-        position=max(positions, key=lambda held: not groups.isdisjoint(held.groups), default=None),
+        position=max(positions, key=lambda capacity: not groups.isdisjoint(capacity.groups), default=None),
         body=body,
-        is_escalation=any(each.kind == MessageKind.OVERDUE_BELOW for each in notifications),
+        is_escalation=any(notification.kind == MessageKind.OVERDUE_BELOW for notification in notifications),
     )
 
 
