@@ -9,7 +9,7 @@ def load_lean_log() -> None:
     """Import structlog as if rich were not installed. Later imports of rich still work."""
     if "rich" in sys.modules:
         return
-    sys.modules["rich"] = None  # type: ignore[assignment]  # Python's way to say that an import shall fail
+    sys.modules["rich"] = None  # type: ignore[assignment]  # None makes the import fail
     try:
         import structlog  # noqa: F401
     finally:

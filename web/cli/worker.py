@@ -69,16 +69,19 @@ def command(*, with_parent: bool) -> None:
         threading.Thread(target=end_with_parent, daemon=True).start()
     with opened(duties=scheduled_jobs, tell=lambda url: log.info("working", database=shown(url))) as engine:
         app = cache(lambda: create_app(app_settings, engine=engine, people=OrganizationDirectory()))
-        heartbeat, jobs = LifeSign(engine), _runners(engine, settings, app)
+        heartbeat = LifeSign(engine)
+        jobs = _runners(engine, settings, app)
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
-        public_notifier, mailer = Teller(engine, app_settings, app), InvitationMailer(engine, app_settings, app)
+        public_notifier = Teller(engine, app_settings, app)
+        mailer = InvitationMailer(engine, app_settings, app)
         polled: list[_Polled] = [heartbeat, courier, public_notifier, *jobs, *_maintenance(engine, settings), mailer]
 
         def after_poll(now: dt.datetime) -> None:
             for component in polled:
                 component(now)
 
-        worker, ended = Worker(engine, after_beat=after_poll), threading.Event()
+        worker = Worker(engine, after_beat=after_poll)
+        ended = threading.Event()
         worker.start()
         heartbeat_thread = threading.Thread(target=heartbeat.keep, args=(ended,), daemon=True)
         heartbeat_thread.start()

@@ -19,7 +19,9 @@ from typing import Any, Final
 
 from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, front_end_parts, python_parts
 
-CLEAN, WEAK, NOT_REACHED = 0, 1, 3
+CLEAN = 0
+WEAK = 1
+NOT_REACHED = 3
 _PATIENCE: Final = 600  # seconds for each audit tool
 
 
@@ -58,9 +60,8 @@ def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> Findi
     command = [*npm, "audit", "--json", "--package-lock-only", "--fetch-retries=0", "--fetch-timeout=10000"]
     if registry is not None:
         command.append(f"--registry={registry}")
-    with tempfile.TemporaryDirectory(
-        prefix="audit-"
-    ) as folder:  # beside the folder of packages, which npm would look at
+    # Work on copies in an empty folder, because npm would otherwise inspect node_modules.
+    with tempfile.TemporaryDirectory(prefix="audit-") as folder:
         for name in ("package.json", FRONT_END_LOCK.name):
             copyfile(FRONT_END_LOCK.with_name(name), Path(folder) / name)
         return read_front_end(*_run(command, Path(folder)))

@@ -197,7 +197,8 @@ def _installed() -> list[dict[str, str]]:
 
 def main(arguments: Sequence[str]) -> int:
     """Write or check the page. Return 1 if a licence is not allowed or the page is out of date."""
-    python, front_end = python_licences(), front_end_licences()
+    python = python_licences()
+    front_end = front_end_licences()
     problems = [package.problem for package in (*python, *front_end) if package.problem]
     text = page(python, front_end)
     if "--check" not in arguments:

@@ -55,7 +55,8 @@ def command(
     from web.cli.doctor.findings import worst
     from web.core.config.system_user import acting_as, own_account, owner_of_first
 
-    settings, file = read_settings(), settings_file()
+    settings = read_settings()
+    file = settings_file()
     service = owner_of_first([settings.data_dir, None if file is None else file.path])
     if not quiet:
         tell_database(settings.database_url)
@@ -112,7 +113,8 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
         for receiver, refusal in refused.items():
             click.echo(f"No letter has left for {receiver}: the mail server says {refusal.answer}.", err=True)
         if always:
-            click.echo(f"A letter has left for {', '.join(one for one in receivers if one not in refused)}.", err=True)
+            accepted = [address for address in receivers if address not in refused]
+            click.echo(f"A letter has left for {', '.join(accepted)}.", err=True)
     except (DatabaseUnavailable, SQLAlchemyError):
         click.echo("No letter has left: only the database knows the administrators.", err=True)
     except MailUnavailable as error:

@@ -89,7 +89,8 @@ def look(settings: Settings) -> Iterator[Finding]:
 def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
     connection_finding = _answers(database)
     yield connection_finding
-    revision, head = None if has_only_engine_tables(database) else current_revision(database), head_revision()
+    revision = None if has_only_engine_tables(database) else current_revision(database)
+    head = head_revision()
     if revision != head:
         placeholders = {"found": revision or "-", "wanted": head}
         message = _l(
@@ -231,10 +232,8 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
 
 
 def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
-    incidents, blocked_task_ids = (
-        read.incidents.count(),
-        [pending_step.task_id for pending_step in movers(read, filled) if pending_step.is_unreported],
-    )
+    incidents = read.incidents.count()
+    blocked_task_ids = [pending_step.task_id for pending_step in movers(read, filled) if pending_step.is_unreported]
     blocked_task_ids += [task.id for task in unsignable(read)]
     unattended_count = len(unattended(read, demo=settings.demo, besides=blocked_task_ids))
     facts = {"incidents": incidents, "plans": len(blocked_task_ids), "unattended": unattended_count}
@@ -277,7 +276,8 @@ def _who_is_told(session: Session, now: dt.datetime) -> Finding:
 
 def _messages(session: Session, now: dt.datetime) -> Finding:
     """Check for notifications that are rejected, abandoned or delayed."""
-    dead, since = count_dead(session), waiting_since(session, now)
+    dead = count_dead(session)
+    since = waiting_since(session, now)
     delay = now - since if since is not None else dt.timedelta()
     facts = {"dead_letters": dead, "oldest_waiting_seconds": round(delay.total_seconds())}
     refused, trouble = refusals(session)
@@ -299,7 +299,8 @@ def _messages(session: Session, now: dt.datetime) -> Finding:
 
 
 def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
-    latest, has_new_entries = latest_anchor_at(session), is_anything_new(session)
+    latest = latest_anchor_at(session)
+    has_new_entries = is_anything_new(session)
     age = now - latest if latest is not None else None
     waiting = undelivered(session, channels_of(settings))
     facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}

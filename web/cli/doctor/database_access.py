@@ -22,15 +22,17 @@ def shut_out(settings: Settings, error: Exception) -> Finding:
     """Return a finding that explains a database error and how to fix it."""
     path = sqlite_file(settings.database_url)
     if path is None:
-        cause, message = _of_a_server(str(getattr(error.__cause__ or error, "orig", None) or error.__cause__ or error))
+        underlying_error = error.__cause__ or error
+        driver_error = getattr(underlying_error, "orig", None) or underlying_error
+        cause, message = _of_a_server(str(driver_error))
         return failing("database", message, kind=type(error).__name__, cause=cause)
     if not isinstance(error, DatabaseUnavailable) or error.facts.get("reason") != "not_allowed":
         message = _l("The database is not responding: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
         return failing("database", message, kind=type(error).__name__)
     placeholders = {"file": str(path.absolute()), "account": own_account()}
-    placeholders["command"] = (
-        f"chown {placeholders['account']}: {shlex.quote(str(path.absolute().parent))} {shlex.quote(placeholders['file'])}*"
-    )
+    quoted_folder = shlex.quote(str(path.absolute().parent))
+    quoted_file = shlex.quote(placeholders["file"])
+    placeholders["command"] = f"chown {placeholders['account']}: {quoted_folder} {quoted_file}*"
     message = _l(
         "The account %(account)s may not read and write the database %(file)s and its folder. As root: `%(command)s`",
         **placeholders,

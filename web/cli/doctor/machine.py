@@ -100,7 +100,9 @@ def backups(settings: Settings) -> Finding:
         message = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
         return warning("backups", message)
     finding = denied("backups", folder, own=True) or _last_backup(folder)
-    return finding if finding.status is not Status.GOOD else _alone(settings, folder) or finding
+    if finding.status is not Status.GOOD:
+        return finding
+    return _alone(settings, folder) or finding
 
 
 def _last_backup(folder: Path) -> Finding:
@@ -121,7 +123,8 @@ def _last_backup(folder: Path) -> Finding:
             hours=int(age.total_seconds() // 3600),
             **placeholders,
         )
-        return (failing if age > _WEEK_MISSED else warning)("backups", message, **facts)
+        report = failing if age > _WEEK_MISSED else warning
+        return report("backups", message, **facts)
     return good(
         "backups", _l("Good backups in %(folder)s: %(count)s.", count=len(good_backups), **placeholders), **facts
     )
@@ -129,7 +132,8 @@ def _last_backup(folder: Path) -> Finding:
 
 def _alone(settings: Settings, folder: Path) -> Finding | None:
     """Warn if the backups are on the same disk as the data and no recent off-site copy is recorded."""
-    marker, placeholders = folder / COPIED, {"folder": str(folder)}
+    marker = folder / COPIED
+    placeholders = {"folder": str(folder)}
     if folder.stat().st_dev != _existing(settings.data_dir).stat().st_dev:
         return None
     if not marker.exists():
@@ -200,8 +204,8 @@ def push(settings: Settings) -> Finding:
             " an address that can be reached, or SAANPHAEN_SITE_URL to one with https://."
         )
         return warning("push", message, configured=True)
-    told = _l("Web push is ready. The contact given to push services is %(contact)s.", contact=settings.push_contact)
-    return good("push", told, configured=True)
+    message = _l("Web push is ready. The contact given to push services is %(contact)s.", contact=settings.push_contact)
+    return good("push", message, configured=True)
 
 
 def anchors_key(settings: Settings) -> Finding:

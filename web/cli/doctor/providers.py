@@ -40,9 +40,8 @@ def single_sign_on(session: Session, settings: Settings) -> Iterator[Finding]:
                 name=provider.name,
             )
             yield warning("provider_auth_time", message, provider=provider.key)
-        if urlsplit(provider.issuer).hostname == "login.microsoftonline.com" and isinstance(
-            provider.second_factor, tuple
-        ):
+        is_microsoft = urlsplit(provider.issuer).hostname == "login.microsoftonline.com"
+        if is_microsoft and isinstance(provider.second_factor, tuple):
             message = _l(
                 "%(name)s reports its second factor only if the app registration has the optional claim `amr`."
                 " Without it, the second factor is checked here.",

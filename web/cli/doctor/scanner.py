@@ -37,7 +37,9 @@ def _try_out(scanner: ClamAv, settings: Settings) -> Finding:
             "`freshclam`, then `systemctl restart clamav-daemon`."
         )
         return failing("virus_scanner", message, configured=True, limit=limit)
-    below, above, deep = try_size(scanner, limit), try_size(scanner, limit + 1), try_depth(scanner)
+    below = try_size(scanner, limit)
+    above = try_size(scanner, limit + 1)
+    deep = try_depth(scanner)
     facts = {"configured": True, "limit": limit, "below": str(below), "above": str(above), "deep": str(deep)}
     placeholders = {"size": f"{limit / _MEGABYTE:,.1f}".removesuffix(".0")}
     if below is not Verdict.FOUND:

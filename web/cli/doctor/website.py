@@ -26,7 +26,8 @@ _EVERYWHERE: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - nothi
 def website(settings: Settings) -> Finding:
     """Request the local web server's health endpoint, allowing time for it to detect a hanging database."""
     host = _EVERYWHERE.get(settings.host, settings.host)
-    placeholders = {"address": f"http://{f'[{host}]' if ':' in host else host}:{settings.port}"}
+    url_host = f"[{host}]" if ":" in host else host
+    placeholders = {"address": f"http://{url_host}:{settings.port}"}
     connection = HTTPConnection(host, settings.port, timeout=_PATIENCE)
     try:
         connection.connect()

@@ -104,7 +104,7 @@ def add(
     """Add a holiday."""
     from workflows.core.calendar import Change, Kind, SeedHoliday
 
-    holiday = SeedHoliday(day, name, Kind(kind), area, source, announced_on)
+    holiday = SeedHoliday(date=day, name=name, kind=Kind(kind), area=area, source=source, announced_on=announced_on)
     _change(Change(add=[holiday]), note, dry_run=dry_run)
 
 
@@ -168,16 +168,14 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     for notice in file_notices(holiday_list.findings):
         click.echo(notice, err=True)
     known = _known()
-    new_holidays, unreadable_count = [], 0
+    new_holidays = []
+    unreadable_count = 0
     for row in holiday_list.lines:
-        holiday, location = row.holiday, f"{row.sheet}, line {row.number}".lstrip(", ")
+        holiday = row.holiday
+        location = f"{row.sheet}, line {row.number}".lstrip(", ")
         if holiday is None or row.trouble is not None:
-            unreadable_count += row.trouble not in {
-                Trouble.WORKED,
-                Trouble.REPEATED,
-                Trouble.CANCELLED,
-                Trouble.SOME_HOURS,
-            }
+            if row.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}:
+                unreadable_count += 1
             say(f"{location}: {str(row.trouble).replace('_', ' ')}: {row.text}")
         elif (holiday.date, holiday.area, holiday.name) in known:
             say(f"{location}: known already: {holiday.date} {holiday.name}")
@@ -236,7 +234,8 @@ def _change(
             return
         with engine.unit_of_work() as uow:
             recalculation = announce(uow, change, note=note)
-            revision, total = recalculation.revision_id, recalculation.total
+            revision = recalculation.revision_id
+            total = recalculation.total
             if record is not None:
                 record(uow, revision)
         say(f"{_move(engine, revision, total)} of {total} open due dates moved.")

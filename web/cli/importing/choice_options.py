@@ -42,9 +42,10 @@ def choice_options(function: Callable[..., None], *, without: Collection[str] = 
     for name in reversed(names):
         metavar, text = _OPTIONS[name]
         parse = partial(_parse, name)
-        click.option(_flag(name), f"{_PREFIX}{name}", multiple=True, metavar=metavar, help=text, callback=parse)(
-            command
+        add_option = click.option(
+            _flag(name), f"{_PREFIX}{name}", multiple=True, metavar=metavar, help=text, callback=parse
         )
+        add_option(command)
     return command
 
 
@@ -73,7 +74,8 @@ def question_lines(question: Question, kind: str) -> list[str]:
     from web.imports.sheet_summary import figures
 
     choice = question.choice
-    lines = [f"? {f'{choice.sheet}: ' if choice.sheet else ''}{question_text(question, kind)}"]
+    sheet_prefix = f"{choice.sheet}: " if choice.sheet else ""
+    lines = [f"? {sheet_prefix}{question_text(question, kind)}"]
     for value in filter(None, dict.fromkeys([choice.value, *choice.options])):
         label = value_label(choice.aspect, value, kind)
         if value == choice.value:

@@ -130,7 +130,8 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
     from workflows.plans.registration.queries import find_registered
 
     with opened() as engine, engine.reading() as read:
-        loaded_edition, registered = edition_content(read, plan, edition), find_registered(read.session, plan)
+        loaded_edition = edition_content(read, plan, edition)
+        registered = find_registered(read.session, plan)
         findings = open_findings(read, loaded_edition)
     with speaking(language):
         tell_edition(loaded_edition, findings, as_json=as_json, registered=registered)
@@ -251,7 +252,8 @@ def _paper(plan: str, edition: int | None, form: str) -> bytes:
     from workflows.plans.documents.queries import paper_or_manuscript
 
     with opened() as engine, engine.reading() as read:
-        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        file = content_file(read, plan, edition)[1]
+        site = read_settings().site_on_paper
         document = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
     if isinstance(document, bytes):
         return document
@@ -267,7 +269,8 @@ def _book(plan: str, edition: int | None, form: str) -> bytes:
     from workflows.plans.documents.forms import BookFormat
 
     with opened() as engine, engine.reading() as read:
-        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        file = content_file(read, plan, edition)[1]
+        site = read_settings().site_on_paper
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
         stored_book = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
     return stored_book or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
@@ -327,7 +330,8 @@ def _import(
 
     with opened() as engine:
         with engine.reading() as read:
-            reader = ListReader(frame := frame_for_list(read, plan), kind)
+            frame = frame_for_list(read, plan)
+            reader = ListReader(frame, kind)
             parsed = read_rows(read.session, reader, open_file(content), choices, office=frame.unit, dry_run=dry_run)
         parsed_list = load_list(parsed.content)
         with engine.reading() if dry_run else engine.unit_of_work() as uow:

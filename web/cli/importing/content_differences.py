@@ -57,16 +57,14 @@ def tell_differences(old: EditionContent, new: EditionContent, settings: Setting
 
 
 def _show(compared: Compared, change: Change) -> None:
-    content_object, amount_note = (
-        change.item,
-        f" ({'+' * (change.satang > 0)}{format_baht(change.satang)})" if change.satang else "",
-    )
-    say(
-        f"\n{KINDS[content_object.body.kind]} · {ACT_WORDS[change.act]}: {' '.join(name_of(content_object).split())}{amount_note}"
-    )
-    for redline in (
-        redlines(compared.old, compared.new, content_object.uid) if change.act in {Act.CHANGED, Act.MOVED} else ()
-    ):
+    content_object = change.item
+    plus_sign = "+" if change.satang > 0 else ""
+    amount_note = f" ({plus_sign}{format_baht(change.satang)})" if change.satang else ""
+    name = " ".join(name_of(content_object).split())
+    say(f"\n{KINDS[content_object.body.kind]} · {ACT_WORDS[change.act]}: {name}{amount_note}")
+    if change.act not in {Act.CHANGED, Act.MOVED}:
+        return
+    for redline in redlines(compared.old, compared.new, content_object.uid):
         prefix = "" if redline.uid == content_object.uid else f"{' '.join(redline.name.split())} · "
         for line in redline.lines:
             say(f"    {prefix}{line.title}: {''.join(_MARKS[edit].format(text) for text, edit in line.pieces)}")
@@ -90,7 +88,8 @@ def _money(old: int | None, new: int | None) -> Mapping[str, int | None]:
 
 
 def _change(compared: Compared, change: Change) -> Mapping[str, object]:
-    uid, sides = change.item.uid, (compared.old, compared.new)
+    uid = change.item.uid
+    sides = (compared.old, compared.new)
     money = [asked_for(side, uid) for side in sides]
     return {
         "uid": uid,

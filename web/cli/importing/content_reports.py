@@ -62,25 +62,23 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
             elif line.state is State.CHANGED and cell.state is not State.UNCHANGED and cell.old != cell.new:
                 say(f"    {cell_words(cell, line.kind)}")
     for message, lines in doubts.items():
-        say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {message}")
+        other_rows = f" (+{len(lines) - 1})" if len(lines) > 1 else ""
+        say(f"{place_words(lines[0].at)}{other_rows}: {message}")
     _show_guesses(proposal)
     if proposal.lacking:
         say(lacking_words(proposal.lacking))
     show_findings(len(proposal.lines), proposal.findings)
     _show_gaps(proposal.after, findings_of(proposal.after))
-    told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])
-    say(
-        " · ".join(
-            filter(
-                None, (told, "" if done and (proposal.items or proposal.removed) else _("Nothing has been changed."))
-            )
-        )
-    )
+    summary = ", ".join(f"{label} {counts[state]}" for state, label in STATES.items() if counts[state])
+    has_saved = done and (proposal.items or proposal.removed)
+    note = "" if has_saved else _("Nothing has been changed.")
+    say(" · ".join(filter(None, (summary, note))))
 
 
 def _name(line: ProposedLine, unit: str) -> str:
     """Return a row's name. An indicator for another area also shows the area, because names can repeat."""
-    name, place = " ".join(line.name.split()), next((cell.new for cell in line.cells if cell.field == "place"), None)
+    name = " ".join(line.name.split())
+    place = next((cell.new for cell in line.cells if cell.field == "place"), None)
     return (
         f"{name} ({cell_text('place', place)})"
         if line.kind is ListKind.INDICATORS and place and place != unit
@@ -114,10 +112,12 @@ def tell_edition(
     edition: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
 ) -> None:
     """Print a summary of an edition's content, and what needs fixing in it."""
-    content, sha256 = edition.content, hashlib.sha256(edition.file).hexdigest()
+    content = edition.content
+    sha256 = hashlib.sha256(edition.file).hexdigest()
     if as_json:
         metadata = {"plan": content.frame.plan, "edition": edition.edition, "sealed": edition.sealed, "sha256": sha256}
-        metadata |= {"registered": _registration(registered)} if registered else {}
+        if registered:
+            metadata |= {"registered": _registration(registered)}
         say_json({**metadata, "content": json.loads(edition.file), "findings": list(map(_finding, findings))})
         return
     state = _("Handed in, so it can no longer change.") if edition.sealed else _("Working copy")
@@ -172,9 +172,8 @@ def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> M
 def _show_gaps(content: Content, findings: Sequence[Finding]) -> None:
     if findings:
         say(_("To fix in the plan:"))
-    for group in by_cause(
-        sorted((finding for finding in findings if finding.is_reported), key=by_weight), lambda finding: finding
-    ):
+    reported = sorted((finding for finding in findings if finding.is_reported), key=by_weight)
+    for group in by_cause(reported, lambda finding: finding):
         if group.are_many:
             say(f"    {group.words} ({len(group.lines)}) {group.remedy}")
             continue

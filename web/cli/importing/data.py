@@ -28,8 +28,10 @@ def _area(_context: click.Context, _option: click.Parameter, text: str | None) -
     if text is None:
         return ""
     location = locate(text, (PROVINCE,), ())
-    if code := of_code(text.strip().upper()).area or (location.is_certain and location.area):
+    if code := of_code(text.strip().upper()).area:
         return code
+    if location.is_certain and location.area:
+        return location.area
     raise click.BadParameter(f"Expected a code such as TH, TH-52 or 5201, but got '{text}'. [data_area_unknown]")
 
 

@@ -74,7 +74,10 @@ def print_report(report: Report, *, err: bool = False) -> None:
 def print_json(catalogue: str, reports: Sequence[Report]) -> None:
     """Print one object for a file, or a list of them for several files."""
     for index, report in enumerate(reports):
-        sys.stdout.write("," if index else "[" if reports[1:] else "")
+        if index:
+            sys.stdout.write(",")
+        elif len(reports) > 1:
+            sys.stdout.write("[")
         comparison = report.comparison
         metadata = {
             "province": catalogue,
@@ -86,10 +89,10 @@ def print_json(catalogue: str, reports: Sequence[Report]) -> None:
             "counts": comparison.counts if comparison else {},
             "findings": findings_as_json(comparison.table.findings) if comparison else [],
         }
-        _print_rows(
-            metadata, (_change_row(one, report.file) for one in (comparison.changes.items if comparison else ()))
-        )
-    sys.stdout.write("]\n" if reports[1:] else "")
+        changes = comparison.changes.items if comparison else ()
+        _print_rows(metadata, (_change_row(change, report.file) for change in changes))
+    if len(reports) > 1:
+        sys.stdout.write("]\n")
 
 
 def print_export(area: str, rows: Iterable[ExportedRow], *, as_json: bool) -> None:

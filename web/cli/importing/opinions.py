@@ -109,12 +109,14 @@ def import_(
         with opened() as engine, stages() as report_progress, refusing(file):
             report_progress(_("Reading …"), 0, 0)
             with engine.reading() as read:
-                cells, office = open_file(load_file(file)), _found(read.session, key).document.unit
+                cells = open_file(load_file(file))
+                office = _found(read.session, key).document.unit
                 parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
             opinion_list = load_opinions(parsed.content)
             report_progress(_("Reading …"), 1, 1)
             with engine.reading() if dry_run else engine.unit_of_work() as uow:
-                key = (round_ := _found(uow.session, key)).key
+                round_ = _found(uow.session, key)
+                key = round_.key
                 if dry_run:
                     review = Review(preview(uow.session, round_, opinion_list.opinions), opinion_list.findings)
                 else:
@@ -130,10 +132,8 @@ def import_(
             say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": rows, "findings": findings})
         else:
             _tell(review)
-            say(
-                f"{key}: "
-                + (_("Nothing has been changed.") if dry_run else _("The list has been imported into the register."))
-            )
+            outcome = _("Nothing has been changed.") if dry_run else _("The list has been imported into the register.")
+            say(f"{key}: {outcome}")
     click.get_current_context().exit(1 if review.counts["left"] else 0)
 
 
@@ -165,7 +165,11 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
     from web.cli.context import opened
     from workflows.participation.opinions.intake.exporting import exported
 
-    form = "json" if as_json else form or (file.suffix[1:].lower() if file else "") or "csv"
+    if as_json:
+        form = "json"
+    elif not form:
+        extension = file.suffix[1:].lower() if file else ""
+        form = extension or "csv"
     if form not in _FORMS:
         raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
     with speaking(language), opened() as engine, engine.reading() as read, stages() as report_progress:

@@ -159,7 +159,8 @@ def _read(session: Session, file: Path, province: str | None, choices: Choices, 
     if province is not None and province not in provinces():
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
     with refusing(file):
-        reader, cells = StaffReader(province or "", file.name), open_file(load_file(file))
+        reader = StaffReader(province or "", file.name)
+        cells = open_file(load_file(file))
         return read_rows(session, reader, cells, choices, office=province or "", dry_run=dry_run)
 
 

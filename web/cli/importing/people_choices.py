@@ -56,7 +56,8 @@ class Flags:
 
 
 def _matching(name: str, lines: Sequence[StaffLine]) -> list[int]:
-    key, email = name_key(name), name.strip().casefold()
+    key = name_key(name)
+    email = name.strip().casefold()
     return [number for number, line in enumerate(lines) if line.email == email or name_key(line.name) == key]
 
 

@@ -86,7 +86,10 @@ def register(
     from workflows.plans.registration.period import Period
     from workflows.plans.registration.queries import check_unit, registered_for
 
-    unit, day, operator, settings = unit.strip().upper(), _date(approved_on), operator_name(), read_settings()
+    unit = unit.strip().upper()
+    day = _date(approved_on)
+    operator = operator_name()
+    settings = read_settings()
     paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
     answers = {
         ListKind.PROJECTS: choices,
@@ -167,9 +170,12 @@ def _refusal(error: DomainError) -> click.ClickException:
     from web.plans.registration.labels import error_words
     from workflows.imports.errors import QuestionsOpen
 
-    field, earlier = str(error.facts.get("field", "")), error.facts.get("registered")
-    for question in error.questions if isinstance(error, QuestionsOpen) else ():
-        lines, choice = question_lines(question, field), question.choice
+    field = str(error.facts.get("field", ""))
+    earlier = error.facts.get("registered")
+    questions = error.questions if isinstance(error, QuestionsOpen) else ()
+    for question in questions:
+        lines = question_lines(question, field)
+        choice = question.choice
         if field == "indicators":
             answers = (shlex.quote(f"{choice.key}={value}") for value in choice.options or [choice.value])
             lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]

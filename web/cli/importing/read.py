@@ -259,8 +259,9 @@ def _tell(
                 }
             )
         else:
-            for example in examples(parsed) if examples else ():
-                say(f"{example['what']} ({example['cell']})")
+            if examples:
+                for example in examples(parsed):
+                    say(f"{example['what']} ({example['cell']})")
             show(parsed.lines)
             show_findings(len(parsed.lines), parsed.findings)
             show_interpretation(parsed.interpretation, kind)
@@ -282,16 +283,16 @@ def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind
 
 
 def _refuse(error: FileUnreadable, messages: Sequence[str], metadata: Mapping[str, object], *, as_json: bool) -> None:
-    interpretation, kind = error.interpretation, str(metadata["kind"])
+    interpretation = error.interpretation
+    kind = str(metadata["kind"])
     if as_json:
         explained = _explained((), interpretation, kind) if interpretation else {"findings": []}
         refusal = {"reason": str(error.reason), "says": messages}
         say_json({**metadata, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
     else:
-        questions = [
-            line for one in (interpretation.questions if interpretation else ()) for line in question_lines(one, kind)
-        ]
-        click.echo("\n".join([*messages, *questions]), err=True)
+        questions = interpretation.questions if interpretation else ()
+        lines = [line for question in questions for line in question_lines(question, kind)]
+        click.echo("\n".join([*messages, *lines]), err=True)
 
 
 def _show_people(lines: Sequence[StaffLine]) -> None:

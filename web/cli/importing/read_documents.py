@@ -16,7 +16,8 @@ from workflows.imports.readers.formats.docx.passages import Note, Passage, Shape
 def show_text(text: Text) -> None:
     """Print each passage on its own line, marking headings with one `#` per level, and then the warnings."""
     for passage in text.passages:
-        mark = "#" * passage.level or passage.label or "-" * (passage.shape is Shape.ITEM)
+        bullet = "-" if passage.shape is Shape.ITEM else ""
+        mark = "#" * passage.level or passage.label or bullet
         for line in passage.lines or [" ".join(f"{mark} {passage.text}".split())]:
             say("  " * passage.form.level + line)
         for footnote in _texts(passage, "footnote"):

@@ -69,7 +69,8 @@ def import_(
 
     heading = Heading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
     with speaking("en"), refusing(file), opened() as engine:
-        reader, content = TreeReader(heading), load_file(file)
+        reader = TreeReader(heading)
+        content = load_file(file)
         with engine.reading() as read:
             check_heading(read.session, heading)
             parsed = reader.read_json(file.name, content)
@@ -79,7 +80,8 @@ def import_(
             click.echo(notice, err=True)
         if dry_run:
             for node in parsed_tree.nodes:
-                say(" · ".join(filter(None, (node.code, node.name, node.parent and f"below {node.parent}", node.kpi))))
+                parent_note = f"below {node.parent}" if node.parent else ""
+                say(" · ".join(filter(None, (node.code, node.name, parent_note, node.kpi))))
             say("Nothing has been changed.")
             return
         with engine.unit_of_work() as uow:
@@ -105,5 +107,7 @@ def list_() -> None:
             (tree.version, f" · built in, until {to_buddhist_year(tree.last_year)}")
             for tree in shipped_trees().values()
         ]
-        for one, note in (*built_in, *((one, "") for one in all_versions(read.session))):
-            say(f"{one.code} · {one.area} · {to_buddhist_year(one.from_year)} · {one.title} · {one.source}{note}")
+        imported = [(version, "") for version in all_versions(read.session)]
+        for version, note in (*built_in, *imported):
+            from_year = to_buddhist_year(version.from_year)
+            say(f"{version.code} · {version.area} · {from_year} · {version.title} · {version.source}{note}")

@@ -40,9 +40,8 @@ class Wishes:
     smtp_url: str = field(default="", repr=False)
     mail_from: str = ""
     backup_dir: Path | None = None
-    said: Mapping[str, str] = field(
-        default_factory=dict, repr=False
-    )  # by the environment, which wins over what is usual
+    # The settings from environment variables, which override the defaults.
+    said: Mapping[str, str] = field(default_factory=dict, repr=False)
 
     @property
     def folders(self) -> list[Path]:
@@ -65,13 +64,18 @@ def settings_text(choices: Wishes, *, audit_key: Path) -> str:
         "SITE_URL": choices.site_url,
         "HOST": host,
         "PORT": str(port),
-        **({} if serves_itself(choices.site_url) else {"TRUSTED_PROXIES": "1"}),
-        **({"COOKIE_SECURE": "1"} if choices.site_url.startswith("https:") else {}),
-        **({"SMTP_URL": choices.smtp_url, "MAIL_FROM": choices.mail_from} if choices.smtp_url else {}),
-        **({} if choices.backup_dir is None else {"BACKUP_DIR": str(choices.backup_dir)}),
-        "SECRET_KEY": secrets.token_urlsafe(48),
-        "AUDIT_KEY": str(audit_key),
     }
+    if not serves_itself(choices.site_url):
+        values["TRUSTED_PROXIES"] = "1"
+    if choices.site_url.startswith("https:"):
+        values["COOKIE_SECURE"] = "1"
+    if choices.smtp_url:
+        values["SMTP_URL"] = choices.smtp_url
+        values["MAIL_FROM"] = choices.mail_from
+    if choices.backup_dir is not None:
+        values["BACKUP_DIR"] = str(choices.backup_dir)
+    values["SECRET_KEY"] = secrets.token_urlsafe(48)
+    values["AUDIT_KEY"] = str(audit_key)
     values |= {name: value for name, value in choices.said.items() if name not in _ANSWERED}
     return _HEAD + "".join(f"{line_of(f'SAANPHAEN_{name}', value)}\n" for name, value in values.items())
 
@@ -109,7 +113,8 @@ def place_to_listen(site_url: str) -> tuple[str, int]:
     The environment takes precedence. Behind a proxy, the default is the loopback interface.
     """
     parts = urlsplit(site_url)
-    host, port = "127.0.0.1", 0
+    host = "127.0.0.1"
+    port = 0
     if serves_itself(site_url):
         host = host if is_this_machine(parts.hostname or "") else "0.0.0.0"  # noqa: S104 - the URL is public
         port = parts.port or _PORT

@@ -82,7 +82,9 @@ def command(
     if shown is not None:
         settings = read_settings()
         owner = owner_of_first([settings.data_dir, path])
-        say(FILES[shown](path, settings, account or (usual_account(path) if owner is None else owner.pw_name)).rstrip())
+        if not account:
+            account = usual_account(path) if owner is None else owner.pw_name
+        say(FILES[shown](path, settings, account).rstrip())
         return
     with speaking(language):
         try:

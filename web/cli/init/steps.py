@@ -187,8 +187,8 @@ def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
         unreadable = unreadable_program()
     if unreadable is not None:
         raise InstallationRefused(
-            f"Expected a program that {service.pw_name} may read, but it may not read {unreadable}: install it elsewhere,"
-            " such as in /opt/saanphaen."
+            f"Expected a program that {service.pw_name} may read, but it may not read {unreadable}: install it"
+            " elsewhere, such as in /opt/saanphaen."
         )
     return service
 
@@ -209,8 +209,8 @@ def _let_in(choices: Wishes, interview: Interview, service: pwd.struct_passwd) -
                 ) from error
             if not interview.asks:
                 raise InstallationRefused(
-                    f"Expected the password of {shown(choices.database_url)}: leave --yes out to be asked for it, or put"
-                    " the address with its password into SAANPHAEN_DATABASE_URL for this command."
+                    f"Expected the password of {shown(choices.database_url)}: leave --yes out to be asked for it, or"
+                    " put the address with its password into SAANPHAEN_DATABASE_URL for this command."
                 ) from error
             choices = choices.with_database(ask_database_password(interview, choices.database_url))
         else:

@@ -46,7 +46,8 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     from workflows.organization.translations.custom import current_catalogue
 
     with _history(process, **filters) as (read, selection):
-        report, names = step_report(read, selection), current_catalogue(read.session)
+        report = step_report(read, selection)
+        names = current_catalogue(read.session)
     if as_json:
         say_json([_json_row(step) for step in report.steps])
     elif not report.steps:
@@ -136,4 +137,6 @@ def _table_row(step: StepStats, title: str, process: str) -> tuple[object, ...]:
 
 
 def _days(days: float | None, *, at_least: bool) -> str:
-    return "-" if days is None else f"≥{days}" if at_least else str(days)
+    if days is None:
+        return "-"
+    return f"≥{days}" if at_least else str(days)

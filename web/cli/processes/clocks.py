@@ -52,21 +52,20 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     from workflows.core.calendar.breakdown import lines_of
     from workflows.core.calendar.errors import PeriodTooLong
     from workflows.core.calendar.shipped_holidays import FIRST_YEAR
-    from workflows.deadlines.due_dates import explain as explained
+    from workflows.deadlines.due_dates import explain as explain_due_date
     from workflows.organization.errors import UnknownUnit
 
     area = area.upper()
     try:
         with installed_calendar() as session:
-            explanation = explained(session, start, number, unit, area)
+            explanation = explain_due_date(session, start, number, unit, area)
     except (UnknownUnit, PeriodTooLong) as error:
         raise click.UsageError(error.message) from error
     if as_json:
         say_json(explanation.as_json())
         return
-    say(
-        f"{explanation.due.isoformat()} is day {explanation.counted} ({_UNITS[unit]} of {area}, counted from {start.isoformat()})"
-    )
+    basis = f"{_UNITS[unit]} of {area}, counted from {start.isoformat()}"
+    say(f"{explanation.due.isoformat()} is day {explanation.counted} ({basis})")
     for span in lines_of(explanation.start, explanation.due, explanation.skipped):
         if span.day_off is not None:
             source = f" ({span.day_off.source})" if span.day_off.source else ""

@@ -79,9 +79,8 @@ def _tell(deployment: Deployment) -> None:
 
 
 def _tell_kept(customised: Kept) -> None:
-    say(
-        f"{customised.definition.key} version {customised.definition.version}: kept, the office's customised version stays in force"
-    )
+    definition = customised.definition
+    say(f"{definition.key} version {definition.version}: kept, the office's customised version stays in force")
     if customised.draft is None:
         say("  The shipped process has no new changes.")
         return

@@ -38,8 +38,12 @@ def read_variables(ctx: click.Context, parameter: click.Parameter, name: str | N
 
 def _check_depth(value: object) -> None:
     """Raise RecursionError for a value too deep for Python code. Since Python 3.12, the JSON parser accepts those."""
-    for child in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
-        _check_depth(child)
+    if isinstance(value, dict):
+        for child in value.values():
+            _check_depth(child)
+    elif isinstance(value, list):
+        for child in value:
+            _check_depth(child)
 
 
 def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None) -> dt.datetime:  # noqa: ARG001

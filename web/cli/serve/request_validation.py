@@ -86,13 +86,15 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
         return FixedStreamReceiver(self._most, Ends())
 
     def _refuse(self, status: HTTPStatus, kind: str) -> None:
-        self.error, self.completed = _Fault(status, kind), True
+        self.error = _Fault(status, kind)
+        self.completed = True
 
 
 class _Fault(Error):  # type: ignore[misc]  # waitress has no types
     def __init__(self, status: HTTPStatus, kind: str) -> None:
         super().__init__("")
-        self.code, self.kind = status.value, kind
+        self.code = status.value
+        self.kind = kind
 
 
 class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
@@ -103,17 +105,18 @@ class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
         error = self.request.error
         structlog.contextvars.clear_contextvars()  # left by this thread's previous request
         log.info("request_unreadable", kind=getattr(error, "kind", type(error).__name__), status=error.code)
-        self.version, self.status = "1.1", f"{error.code} {HTTPStatus(error.code).phrase}"
-        error_page, path = server_error(error.code), getattr(self.request, "path", "")
-        body, content_type = error_page.html.encode(), "text/html; charset=utf-8"
+        self.version = "1.1"
+        self.status = f"{error.code} {HTTPStatus(error.code).phrase}"
+        error_page = server_error(error.code)
+        path = getattr(self.request, "path", "")
+        body = error_page.html.encode()
+        content_type = "text/html; charset=utf-8"
         if api := API_PATHS.match(path):
             from web.api.common.problems import ApiProblem
 
             detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
-            body, content_type = (
-                ApiProblem(error.code, error_page.code, detail).body(api[0]),
-                "application/problem+json",
-            )
+            body = ApiProblem(error.code, error_page.code, detail).body(api[0])
+            content_type = "application/problem+json"
         self.response_headers += [("Content-Type", content_type), *headers_of(SERVER_ERROR_PAGE)]
         self.content_length = len(body)
         self.set_close_on_finish()

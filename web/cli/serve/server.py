@@ -72,7 +72,8 @@ class Server:
             log_socket_errors=False,
         )
         self._waitress.channel_class = partial(Line, self)
-        self._accept, self._waitress.handle_accept = self._waitress.handle_accept, self._let_in
+        self._accept = self._waitress.handle_accept
+        self._waitress.handle_accept = self._let_in
         logging.getLogger("waitress.queue").setLevel(logging.ERROR)  # queued requests are normal
         logging.getLogger("waitress").addFilter(_without_names)
 
@@ -90,9 +91,8 @@ class Server:
             for connection in self._waited_for():
                 if connection.is_overdue(now):
                     connection.cut()
-            for connection in [connection for connection in self._waited_for() if connection.is_slow_upload(now)][
-                :-_MOST_UPLOADS
-            ]:
+            slow_uploads = [connection for connection in self._waited_for() if connection.is_slow_upload(now)]
+            for connection in slow_uploads[:-_MOST_UPLOADS]:
                 connection.cut()
 
     def close_door(self) -> None:
@@ -224,7 +224,8 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
         if self.will_close and self.connected and self._discarded is None and not self.total_outbufs_len:
             with suppress(OSError):
                 self.socket.shutdown(socket.SHUT_WR)
-                self.will_close, self._discarded = False, 0
+                self.will_close = False
+                self._discarded = 0
                 return
         self.cut()
 
@@ -244,5 +245,7 @@ def _room_for_lines() -> int:
 
 def _without_names(record: logging.LogRecord) -> bool:
     """Keep waitress's warnings and errors but replace their text, which can quote URLs that contain secrets."""
-    record.msg, record.args, record.place = "server_trouble", (), record.funcName
+    record.msg = "server_trouble"
+    record.args = ()
+    record.place = record.funcName
     return record.levelno >= logging.WARNING

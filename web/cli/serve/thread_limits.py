@@ -78,7 +78,8 @@ class Turns:
     @contextmanager
     def _aside(self) -> Iterator[None]:
         """Wait for a free core and hold it during the block, while another thread serves other requests."""
-        thread, core_granted = threading.get_ident(), threading.Event()
+        thread = threading.get_ident()
+        core_granted = threading.Event()
         del self._begun[thread]
         self._change(self._computing.append, core_granted)
         try:

@@ -35,7 +35,8 @@ class FastForward:
     def __init__(self, app: Flask) -> None:
         composition: Composition = app.extensions[EXTENSION]
         assert isinstance(composition.engine.clock, DemoClock)
-        self._engine, self._clock = composition.engine, composition.engine.clock
+        self._engine = composition.engine
+        self._clock = composition.engine.clock
         transports = {Channel.EMAIL: Mail(composition.settings)}
         self._courier = Courier(composition.engine, transports, lambda: app, site=composition.settings.site_url)
 
@@ -48,7 +49,8 @@ class FastForward:
 
     def to_next_escalation(self) -> bool:
         """Advance until a superior is notified of an overdue task. Return whether that happened."""
-        before, limit = self._last_escalation(), self._clock.now() + _LONGEST_JUMP
+        before = self._last_escalation()
+        limit = self._clock.now() + _LONGEST_JUMP
         while self._last_escalation() == before:
             with self._engine.reading() as read:
                 due = read.session.scalar(select(func.min(Clock.next_at)).where(LADDERED))
@@ -72,7 +74,8 @@ class FastForward:
                 return
             with self._engine.reading() as read:
                 next_email = earliest(read.session, Channel.EMAIL)
-            self._jump(max(min(next_job or end, next_email or end, end) - self._clock.now(), _SHORTEST_STEP))
+            next_event = min(next_job or end, next_email or end, end)
+            self._jump(max(next_event - self._clock.now(), _SHORTEST_STEP))
 
     def _jump(self, by: dt.timedelta) -> None:
         """Move the clock. Skipped time does not count towards the timeouts of sessions and workers."""

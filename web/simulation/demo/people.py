@@ -36,8 +36,7 @@ def _add_email_addresses(uow: UnitOfWork) -> None:
 def set_language(uow: UnitOfWork, language: str) -> None:
     """Set the language of all invented people, because one visitor reads the pages and emails of them all."""
     _add_email_addresses(uow)  # only now, so that no email is written before the visitor has chosen a language
-    already = select(Preference.person_id).where(Preference.language == language)
-    for person in uow.session.scalars(
-        select(Person.id).where(Person.id.in_(people()), Person.id.not_in(already))
-    ).all():
+    already_set = select(Preference.person_id).where(Preference.language == language)
+    to_update = select(Person.id).where(Person.id.in_(people()), Person.id.not_in(already_set))
+    for person in uow.session.scalars(to_update).all():
         save_language(uow.session, person, language, now=uow.now)

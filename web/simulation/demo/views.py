@@ -77,7 +77,8 @@ class Email:
 def read_email(read: Reading, file: Path) -> Email:
     """Parse a stored email and look up its recipient."""
     message = message_from_bytes(file.read_bytes(), policy=policy.default)
-    plain, address = message.get_body(("plain",)), str(message["To"])
+    plain = message.get_body(("plain",))
+    address = str(message["To"])
     body = _split_links(plain.get_content().strip() if plain is not None else "")
     notification_ids = [int(match[1]) for span in body if (match := _NOTIFICATION.match(span.path))]
     notifications = read.session.scalars(select(Notification).where(Notification.id.in_(notification_ids))).all()
