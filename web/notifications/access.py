@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The rows of the access table for the notification routes."""
 
 from __future__ import annotations
 
@@ -30,13 +30,21 @@ _OWN: Final = (
 ROUTES: Final = (
     *under(
         "everybody",
-        Route("GET", "feeds.feed", _l("Calendar feed, accessed by its private URL"), (
-            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
-            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
-        ), trace=_l("The last access time is recorded.")),
+        Route(
+            "GET",
+            "feeds.feed",
+            _l("Calendar feed, accessed by its private URL"),
+            (
+                line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+                line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+            ),
+            trace=_l("The last access time is recorded."),
+        ),
         Route("GET", "own_addresses.push_worker", _l("Browser notification script"), page_lines(EVERYBODY)),
         Route(
-            "POST", "own_addresses.line_events", _l("Signed LINE webhook, if configured"),
+            "POST",
+            "own_addresses.line_events",
+            _l("Signed LINE webhook, if configured"),
             (line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),),
         ),
     ),
@@ -45,7 +53,10 @@ ROUTES: Final = (
         Route("GET", "notifications.index", _l("Your notifications"), page_lines(SIGNED_IN)),
         Route("GET", "notifications.bell", _l("How many messages are unread"), page_lines(SIGNED_IN)),
         Route(
-            "GET", "notifications.follow", _l("Go to what a message is about"), _OWN,
+            "GET",
+            "notifications.follow",
+            _l("Go to what a message is about"),
+            _OWN,
             trace=_l("The message counts as read from then on."),
         ),
         Route("POST", "notifications.read_one", _l("Mark a message as read"), PASSED_OVER_LINES),
@@ -60,7 +71,9 @@ ROUTES: Final = (
             "POST", "own_addresses.new_line_code", _l("Connect your LINE account, if configured"), page_lines(SIGNED_IN)
         ),
         Route(
-            "POST", "own_addresses.new_browser", _l("Enable browser notifications, if configured"),
+            "POST",
+            "own_addresses.new_browser",
+            _l("Enable browser notifications, if configured"),
             page_lines(SIGNED_IN),
         ),
         Route("POST", "own_addresses.remove", _l("Remove one of your addresses"), page_lines(SIGNED_IN)),
@@ -73,8 +86,10 @@ ROUTES: Final = (
         Route("GET", "message_texts.index", _l("List message templates"), page_lines(ADMINISTRATORS)),
         Route("GET", "message_texts.edit", _l("View a message template"), page_lines(ADMINISTRATORS)),
         Route(
-            "POST", "message_texts.save", _l("Edit a message template"),
+            "POST",
+            "message_texts.save",
+            _l("Edit a message template"),
             page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
         ),
     ),
-)  # fmt: skip
+)

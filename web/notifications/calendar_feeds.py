@@ -1,4 +1,4 @@
-"""A person's due dates as a calendar (RFC 5545) that their own program fetches from a secret address."""
+"""Serves a person's due dates as an iCalendar feed (RFC 5545) at a secret URL."""
 
 from __future__ import annotations
 
@@ -32,43 +32,43 @@ if TYPE_CHECKING:
     from icalendar import Calendar, Event
 
 FEED: Final = "calendar"
-"""The channel under which the secret address of a feed stands among a person's addresses."""
+"""The channel name under which a feed is stored among a person's addresses."""
 
 MOST_DATES: Final = 1_000
 _PAGE: Final = 200
-_NAMES: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # any constant: ids of dates are made under it
+_NAMES: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # An arbitrary namespace for event UIDs.
 _USED_EVERY: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("feeds", __name__)
 
 
 def lookup_of(secret: str) -> str:
-    """Return under what a secret address is found: whoever reads the database cannot fetch the calendar."""
+    """Return the hash under which a secret is stored, so that reading the database does not reveal the URL."""
     return hashlib.sha256(secret.encode()).hexdigest()
 
 
 @blueprint.get("/feeds/<secret>.ics")
 @public
 def feed(secret: str) -> Response:
-    """Answer the calendar of whoever has this address; a revoked one is not found."""
+    """Return the calendar of the person who owns this URL. A revoked URL gives 404."""
     with reading() as read:
         entry = read.session.scalar(select(Address).where(Address.channel == FEED, Address.lookup == lookup_of(secret)))
         if entry is None or not is_active(read.session, entry.person_id, read.now):
             abort(404)
-        person, entry_id, used = entry.person_id, entry.id, entry.used_at
+        person, entry_id, last_used_at = entry.person_id, entry.id, entry.used_at
         with force_locale(wishes_of(read.session, person).language):
             content = icalendar_bytes(calendar_of(read, person))
         now = read.now
-    if used is None or now - used >= _USED_EVERY:
+    if last_used_at is None or now - last_used_at >= _USED_EVERY:
         transact(lambda uow: _note_use(uow, entry_id), actor=SYSTEM)
-    answer = download(content, "saanphaen.ics", "text/calendar", inline=True)
-    answer.headers["Cache-Control"] = "private, max-age=900"
-    answer.add_etag()
-    answer.make_conditional(request)
-    return answer
+    response = download(content, "saanphaen.ics", "text/calendar", inline=True)
+    response.headers["Cache-Control"] = "private, max-age=900"
+    response.add_etag()
+    response.make_conditional(request)
+    return response
 
 
 def calendar_of(read: Reading, person: str) -> Calendar:
-    """Return the due dates of what a person has, or may take, as days."""
+    """Return a calendar with an all-day event for each due task that the person has or can claim."""
     from icalendar import Calendar
 
     calendar = Calendar()
@@ -84,9 +84,9 @@ def calendar_of(read: Reading, person: str) -> Calendar:
     revisions = revisions_of(read.session, [task.id for task in tasks])
     names = subjects(read.session, sorted({task.business_key for task in tasks if task.business_key}))
     for task in tasks:
-        about = names.get(task.business_key or "")
+        subject = names.get(task.business_key or "")
         calendar.add_component(
-            _event(task, translated(about.title) if about is not None else "", revisions.get(task.id))
+            _event(task, translated(subject.title) if subject is not None else "", revisions.get(task.id))
         )
     return calendar
 
@@ -94,14 +94,14 @@ def calendar_of(read: Reading, person: str) -> Calendar:
 def _due_tasks(read: Reading, person: str) -> Iterator[Task]:
     last: Task | None = None
     for _page in range(MOST_DATES // _PAGE):
-        found = read.tasks.find(TaskFilter(actor=Actor(person)), order="due", limit=_PAGE, after=last)
-        yield from (task for task in found if task.due_at is not None)
-        if len(found) < _PAGE or found[-1].due_at is None:
+        tasks = read.tasks.find(TaskFilter(actor=Actor(person)), order="due", limit=_PAGE, after=last)
+        yield from (task for task in tasks if task.due_at is not None)
+        if len(tasks) < _PAGE or tasks[-1].due_at is None:
             return
-        last = found[-1]
+        last = tasks[-1]
 
 
-def _event(task: Task, about: str, revision: Revision | None) -> Event:
+def _event(task: Task, subject_title: str, revision: Revision | None) -> Event:
     from icalendar import Event
 
     assert task.due_at is not None
@@ -114,11 +114,11 @@ def _event(task: Task, about: str, revision: Revision | None) -> Event:
     event.add("dtstart", day)
     event.add("dtend", day + dt.timedelta(days=1))
     event.add("summary", _("Due: %(task)s", task=translated(task.name) or task.element_id))
-    until = "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_words(task.due_at))
-    if about or until:
-        event.add("description", "\n".join(filter(None, (about, until))))
+    time_note = "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_words(task.due_at))
+    if subject_title or time_note:
+        event.add("description", "\n".join(filter(None, (subject_title, time_note))))
     event.add("url", url_for("tasks.show", task_id=task.id, _external=True))
-    event.add("transp", "TRANSPARENT")  # a date to keep in mind takes no time of the day
+    event.add("transp", "TRANSPARENT")  # A due date does not mark the day as busy.
     return event
 
 

@@ -1,4 +1,4 @@
-"""Where a person is told beside their e-mail: their webhook, LINE, browsers, and the secret address of their dates."""
+"""Manages a person's webhook, LINE account, browser push subscriptions and calendar feed URL."""
 
 from __future__ import annotations
 
@@ -47,14 +47,14 @@ blueprint = Blueprint("own_addresses", __name__)
 @blueprint.post("/notifications/settings/feed")
 @signed_in
 def new_feed() -> str | tuple[str, int]:
-    """Give the person's dates a new secret address; the one before leads nowhere from then on."""
+    """Create a new secret URL for the person's calendar feed, and revoke the previous one."""
     secret, person = secrets.token_urlsafe(32), current_user.person_id
 
-    def act(uow: UnitOfWork) -> None:
+    def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == FEED))
         add_address(uow.session, person, FEED, lookup=lookup_of(secret), address="", now=uow.now)
 
-    if not _added(act):
+    if not _added(save_address):
         return _shown(Fresh()), 422
     return _shown(Fresh(feed=url_for("feeds.feed", secret=secret, _external=True)))
 
@@ -62,23 +62,23 @@ def new_feed() -> str | tuple[str, int]:
 @blueprint.post("/notifications/settings/webhook")
 @signed_in
 def new_webhook() -> str | tuple[str, int]:
-    """Let the person's messages go to a system of theirs; the one before gets nothing from then on."""
-    url, person, allowed = request.form.get("url", "").strip(), current_user.person_id, composition().settings
+    """Set the webhook that receives the person's notifications, replacing any previous one."""
+    url, person, settings = request.form.get("url", "").strip(), current_user.person_id, composition().settings
     try:
-        check(url, allowed.webhook_hosts)
+        check(url, settings.webhook_hosts)
     except AddressForbidden:
         return _shown(Fresh(url=url, url_error=_("Enter an https:// URL that the system operator allows."))), 422
     secret = new_webhook_secret()
-    sealed = present_sealer().seal(secret, purpose=SEALED_FOR[Channel.WEBHOOK])
+    encrypted = present_sealer().seal(secret, purpose=SEALED_FOR[Channel.WEBHOOK])
 
-    def act(uow: UnitOfWork) -> None:
+    def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == str(Channel.WEBHOOK)))
         key = lookup_of(f"{person} {url}")
-        add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=url, secret=sealed, now=uow.now)
+        add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=url, secret=encrypted, now=uow.now)
         choose(uow, person, Channel.WEBHOOK)
 
     try:
-        transact(act)
+        transact(save_address)
     except TooManyAddresses:
         return _shown(Fresh(url=url, url_error=_too_many())), 422
     return _shown(Fresh(webhook_secret=secret))
@@ -87,16 +87,16 @@ def new_webhook() -> str | tuple[str, int]:
 @blueprint.post("/notifications/settings/line")
 @signed_in
 def new_line_code() -> str | tuple[str, int] | AnyResponse:
-    """Give the person a code that they send to the LINE account, by which their LINE is known."""
+    """Issue a code that the person sends to the installation's LINE account to link their own account."""
     if not composition().settings.line_token:
         return _not_set_up()
     code, person = f"{secrets.randbelow(10**8):08}", current_user.person_id
 
-    def act(uow: UnitOfWork) -> None:
+    def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == LINE_CODE))
         add_address(uow.session, person, LINE_CODE, lookup=lookup_of(code), address="", now=uow.now)
 
-    if not _added(act):
+    if not _added(save_address):
         return _shown(Fresh()), 422
     account = composition().settings.line_account
     if not account:
@@ -107,7 +107,7 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 @blueprint.post("/notifications/settings/push")
 @signed_in
 def new_browser() -> AnyResponse:
-    """Tell this browser, too: what it sent is the address at its push service, with its keys."""
+    """Register this browser for web push, with the endpoint and keys of its subscription."""
     form, person, settings = request.form, current_user.person_id, composition().settings
     if settings.push_key is None:
         return _not_set_up()
@@ -118,16 +118,22 @@ def new_browser() -> AnyResponse:
         abort(422)
     if not all(keys.values()):
         abort(422)
-    sealed = present_sealer().seal(json.dumps(keys), purpose=SEALED_FOR[Channel.PUSH])
+    encrypted = present_sealer().seal(json.dumps(keys), purpose=SEALED_FOR[Channel.PUSH])
 
-    def act(uow: UnitOfWork) -> None:
+    def save_address(uow: UnitOfWork) -> None:
         add_address(
-            uow.session, person, Channel.PUSH, lookup=lookup_of(url), address=url, secret=sealed, now=uow.now,
+            uow.session,
+            person,
+            Channel.PUSH,
+            lookup=lookup_of(url),
+            address=url,
+            secret=encrypted,
+            now=uow.now,
             name=form.get("name", "")[:LONGEST_KEY],
-        )  # fmt: skip
+        )
         choose(uow, person, Channel.PUSH)
 
-    if _added(act):
+    if _added(save_address):
         flash(_("Notifications are now enabled in this browser."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -135,11 +141,11 @@ def new_browser() -> AnyResponse:
 @blueprint.post("/notifications/settings/remove")
 @signed_in
 def remove() -> AnyResponse:
-    """Take one of the person's addresses out."""
-    chosen = request.form.get("address", "")
-    number = int(chosen) if chosen.isascii() and chosen.isdecimal() else 0
+    """Remove one of the person's addresses."""
+    raw_id = request.form.get("address", "")
+    address_id = int(raw_id) if raw_id.isascii() and raw_id.isdecimal() else 0
     person = current_user.person_id
-    if transact(lambda uow: remove_address(uow.session, person, min(number, LARGEST_ID))):
+    if transact(lambda uow: remove_address(uow.session, person, min(address_id, LARGEST_ID))):
         flash(_("Removed. Nothing more will be sent there."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -147,7 +153,7 @@ def remove() -> AnyResponse:
 @blueprint.get("/push-worker.js")
 @public
 def push_worker() -> Response:
-    """Answer the script that shows notices while no page is open; it must come from the top of the site."""
+    """Serve the service worker that shows notifications while no page is open. It must be at the site's root."""
     script = (files("web.notifications") / "push_worker.js").read_text("utf-8")
     return Response(script, content_type="text/javascript; charset=utf-8")
 
@@ -156,15 +162,15 @@ def push_worker() -> Response:
 @csrf.exempt  # type: ignore[untyped-decorator]  # Flask-WTF has no types
 @public
 def line_events() -> Response:
-    """Hear from LINE who sent a code, and who wants to hear nothing more; each request is signed by LINE."""
+    """Receive LINE's signed webhook events for users who sent a code or unfollowed the account."""
     settings = composition().settings
     if not settings.line_secret:
         abort(404)
     if (request.content_length or 0) > LONGEST_EVENTS:
         abort(413)
     body = request.get_data()
-    signed = base64.b64encode(hmac.new(settings.line_secret.encode(), body, hashlib.sha256).digest()).decode()
-    if not hmac.compare_digest(signed.encode(), request.headers.get("X-Line-Signature", "").encode()):
+    signature = base64.b64encode(hmac.new(settings.line_secret.encode(), body, hashlib.sha256).digest()).decode()
+    if not hmac.compare_digest(signature.encode(), request.headers.get("X-Line-Signature", "").encode()):
         abort(403)
     events = _events(body)
 
@@ -174,10 +180,10 @@ def line_events() -> Response:
     return Response(status=200)
 
 
-def _added(act: Callable[[UnitOfWork], None]) -> bool:
-    """Add an address, or say that there is no room for another."""
+def _added(save_address: Callable[[UnitOfWork], None]) -> bool:
+    """Add an address and return True, or flash a message and return False if the limit is reached."""
     try:
-        transact(act)
+        transact(save_address)
     except TooManyAddresses:
         flash(_too_many(), "due")
         return False
@@ -200,7 +206,7 @@ def _shown(fresh: Fresh) -> str:
 
 def _events(body: bytes) -> list[dict[str, Any]]:
     try:
-        found = json.loads(body).get("events", [])
+        events = json.loads(body).get("events", [])
     except (ValueError, AttributeError):
         abort(400)
-    return [event for event in found if isinstance(event, dict)][:MOST_EVENTS] if isinstance(found, list) else []
+    return [event for event in events if isinstance(event, dict)][:MOST_EVENTS] if isinstance(events, list) else []

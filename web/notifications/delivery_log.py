@@ -1,4 +1,4 @@
-"""The page of deliveries: what became of the messages that left, and sending once more what did not arrive."""
+"""The delivery log page, on which administrators check sent messages and resend failed ones."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """What the page is asked for."""
+    """The filters and the cursor of a request for the log page."""
 
     state: str = ""
     channel: str = ""
@@ -62,14 +62,14 @@ class Wanted:
 
     @property
     def kept(self) -> dict[str, Any]:
-        """What addresses of other pages of the same list say."""
+        """The query parameters that links to other pages of the same list preserve."""
         day = self.day.isoformat() if self.day else ""
-        said = {"state": self.state, "channel": self.channel, "person": self.person, "day": day}
-        return {name: text for name, text in said.items() if text}
+        parameters = {"state": self.state, "channel": self.channel, "person": self.person, "day": day}
+        return {name: text for name, text in parameters.items() if text}
 
     @property
     def filter(self) -> LogFilter:
-        """What the log is asked for."""
+        """The criteria as a filter for the log query."""
         return LogFilter(
             state=DeliveryState(self.state) if self.state else None,
             channel=Channel(self.channel) if self.channel else None,
@@ -90,25 +90,25 @@ def index() -> str:
 @blueprint.post("/find")
 @requires_role(ADMINISTRATOR)
 def find() -> Response | str:
-    """Find a person by name; sent as a form, because a name does not belong into an address."""
+    """Find a person by name. The query is posted so that names do not appear in URLs."""
     name = request.form.get("name", "").strip()[:LONGEST_NAME]
-    wanted = _listed()
+    criteria = _listed()
     with reading() as read:
         people = whole_register(read).find(name) if name else Hits()
         if len(people.options) != 1:
-            return _page(read, wanted, _day(read)[1], people=people, name=name)
-        return redirect(url_for("deliveries.index", **{**wanted.kept, "person": people.options[0].code}), code=303)
+            return _page(read, criteria, _day(read)[1], people=people, name=name)
+        return redirect(url_for("deliveries.index", **{**criteria.kept, "person": people.options[0].code}), code=303)
 
 
 @blueprint.post("/again")
 @requires_role(ADMINISTRATOR)
 def again() -> Response:
-    """Send once more what was ticked; what is on its way already stays on it."""
-    chosen = [int(text) for text in request.form.getlist("delivery") if text.isascii() and text.isdecimal()]
+    """Resend the selected deliveries, skipping those that are still queued."""
+    selected_ids = [int(text) for text in request.form.getlist("delivery") if text.isascii() and text.isdecimal()]
 
-    def act(uow: UnitOfWork) -> int:
+    def resend_selected(uow: UnitOfWork) -> int:
         count = 0
-        for delivery in [number for number in dict.fromkeys(chosen) if number <= LARGEST_ID][:PAGE]:
+        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= LARGEST_ID][:PAGE]:
             try:
                 send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
@@ -116,7 +116,7 @@ def again() -> Response:
                 continue
         return count
 
-    count = transact(act)
+    count = transact(resend_selected)
     if count:
         flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
     else:
@@ -126,7 +126,7 @@ def again() -> Response:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One delivery in words."""
+    """One delivery, prepared for display."""
 
     row: Delivery
     person: str
@@ -136,22 +136,22 @@ class Line:
     state: LazyString
     trouble: LazyString | str
     about: Subject | None
-    is_final: bool  # a letter with a link: a new one is sent instead, by whoever looks after accounts
-    is_held_up: bool  # it should have left long ago: no worker runs, or nobody answers it
+    is_final: bool  # An account link cannot be resent, so an account manager must issue a new one.
+    is_held_up: bool  # Long overdue, because no worker is running or the server does not respond.
 
 
-def _wanted(given: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> Wanted:
+def _wanted(parameters: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> Wanted:
     return Wanted(
-        state=given.get("state", "") if given.get("state") in set(DeliveryState) else "",
-        channel=given.get("channel", "") if given.get("channel") in set(OUTWARD) else "",
-        person=given.get("person", "")[:LONGEST_NAME],
+        state=parameters.get("state", "") if parameters.get("state") in set(DeliveryState) else "",
+        channel=parameters.get("channel", "") if parameters.get("channel") in set(OUTWARD) else "",
+        person=parameters.get("person", "")[:LONGEST_NAME],
         before=before,
         day=day,
     )
 
 
 def _listed() -> Wanted:
-    """Return which list a form stands beside, so that one comes back to it."""
+    """Return the filters of the list from which a form was posted, so that the user returns to it."""
     return _wanted(request.form, _date(request.form.get("day", "")))
 
 
@@ -163,13 +163,13 @@ def _date(text: str) -> dt.date | None:
 
 
 def _day(read: Reading) -> tuple[dt.date | None, BoundForm]:
-    """Return the day that is asked for, None for all, and the field in which it stands or is wrong."""
+    """Return the requested day (None for all days) and the form with its input or error."""
     form = page_form(read, _day_field(select_locale()))
     typed = request.args.to_dict(flat=False)
     if any(form.keep_declared(typed).values()):
         bound = form.submit({}, typed)
-        found = bound.values.get("day")
-        return (found if isinstance(found, dt.date) else None), bound
+        entered_day = bound.values.get("day")
+        return (entered_day if isinstance(entered_day, dt.date) else None), bound
     day = _date(request.values.get("day", ""))
     return day, form.open({"day": day} if day else {})
 
@@ -180,12 +180,14 @@ def _day_field(_locale: str) -> FormSchema:
 
 
 def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
-    found = find_deliveries(read.session, wanted.filter, limit=PAGE + 1, before=wanted.before)
-    shown, pagination = cursor_page("before", found, PAGE, lambda one: one.id)
+    deliveries = find_deliveries(read.session, wanted.filter, limit=PAGE + 1, before=wanted.before)
+    page_rows, pagination = cursor_page("before", deliveries, PAGE, lambda delivery: delivery.id)
     refused, trouble = refusals(read.session)
-    names = directory().names_of(read.session, {row.person_id for row in shown} | {wanted.person} - {""})
-    facts = facts_of(read.session, shown)
-    subjects = composition().panels.subjects(read, sorted({str(each.get("business_key")) for each in facts.values()}))
+    names = directory().names_of(read.session, {row.person_id for row in page_rows} | {wanted.person} - {""})
+    facts = facts_of(read.session, page_rows)
+    subjects = composition().panels.subjects(
+        read, sorted({str(message_facts.get("business_key")) for message_facts in facts.values()})
+    )
     return render_template(
         "notifications/log.html",
         has_mail=bool(composition().settings.smtp_url),
@@ -202,7 +204,7 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
                 is_final=row.kind in OF_ACCOUNTS,
                 is_held_up=row.due_at is not None and row.due_at < read.now - HELD_UP,
             )
-            for row in shown
+            for row in page_rows
         ],
         wanted=wanted,
         day=day,

@@ -1,4 +1,4 @@
-"""The LINE account of the installation: where people find it, what it hears from them, and what it answers."""
+"""Builds links to the installation's LINE account, handles its incoming events and replies to users."""
 
 from __future__ import annotations
 
@@ -28,31 +28,31 @@ _A_CODE: Final = re.compile(r"\d{8}")
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """What a person is answered in LINE; the token is good for one answer to what they sent."""
+    """A reply to a LINE user. The token is valid for one reply to their message."""
 
     token: str
     text: str
 
 
 def hear(uow: UnitOfWork, event: dict[str, Any]) -> Reply | None:
-    """Connect who has sent a code, and forget who wants to hear nothing more."""
+    """Link a user who has sent a code, or unlink a user who has unfollowed the account."""
     source, message = event.get("source"), event.get("message")
     user = source.get("userId") if isinstance(source, dict) else None
     if not isinstance(user, str) or not user:
         return None
     if event.get("type") == "unfollow":
-        gone = delete(Address).where(Address.channel == str(Channel.LINE), Address.lookup == lookup_of(user))
-        uow.session.execute(gone)
+        statement = delete(Address).where(Address.channel == str(Channel.LINE), Address.lookup == lookup_of(user))
+        uow.session.execute(statement)
     text = message.get("text") if isinstance(message, dict) else None
     if event.get("type") != "message" or not isinstance(text, str) or not _A_CODE.fullmatch(text.strip()):
         return None
     token = event.get("replyToken")
-    told = _connect(uow, user, text.strip())
-    return Reply(token, told) if isinstance(token, str) and token else None
+    reply_text = _connect(uow, user, text.strip())
+    return Reply(token, reply_text) if isinstance(token, str) and token else None
 
 
 def answer(settings: Settings, replies: Iterable[Reply]) -> None:
-    """Answer people in LINE; an answer that does not arrive changes nothing of what was done."""
+    """Send replies in LINE. A failed reply is only logged and undoes nothing."""
     for reply in replies:
         try:
             LineApi(settings).reply(reply.token, reply.text)
@@ -61,14 +61,19 @@ def answer(settings: Settings, replies: Iterable[Reply]) -> None:
 
 
 def address_of(account: str, text: str = "") -> str:
-    """Return the address that opens the account in LINE on a telephone, with a text ready for sending."""
-    named = quote(account, safe="")
-    return f"https://line.me/R/oaMessage/{named}/?{quote(text)}" if text else f"https://line.me/R/ti/p/{named}"
+    """Return the URL that opens the account in the LINE app, optionally with a text ready to send."""
+    quoted_account = quote(account, safe="")
+    return (
+        f"https://line.me/R/oaMessage/{quoted_account}/?{quote(text)}"
+        if text
+        else f"https://line.me/R/ti/p/{quoted_account}"
+    )
 
 
 def _connect(uow: UnitOfWork, user: str, text: str) -> str:
-    asked = select(Address).where(Address.channel == LINE_CODE, Address.lookup == lookup_of(text))
-    code = uow.session.scalar(asked)
+    """Link a LINE user to the person who was issued the code, and return the reply text."""
+    query = select(Address).where(Address.channel == LINE_CODE, Address.lookup == lookup_of(text))
+    code = uow.session.scalar(query)
     if code is None or uow.now - code.created_at > LINE_CODE_LIVES:
         with force_locale("th"):
             return str(_("This code is invalid or has expired. Get a new one on the page “Notification settings”."))

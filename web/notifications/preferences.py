@@ -1,4 +1,4 @@
-"""The page "How I am told": channels for each kind of message, the morning digest, quiet hours, and what is muted."""
+"""The notification settings page: channels for each kind of message, the digest, quiet hours and muted plans."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ from workflows.organization.authority import administers
 from workflows.organization.models import Person
 
 LINE_CODE: Final = "line_code"
-"""The channel under which a code stands that its person will send to the LINE account."""
+"""The channel name under which a pending code for linking a LINE account is stored."""
 
 LINE_CODE_LIVES: Final = dt.timedelta(minutes=30)
 blueprint = Blueprint("notification_settings", __name__, url_prefix="/notifications/settings")
@@ -67,25 +67,25 @@ NEW_TASKS: Final = {
     ),
     NewTasks.LIST: (_l("Only in the notification list"), _l("You check the system yourself.")),
 }
-"""When new tasks are told, with what that means."""
+"""The label and explanation of each timing option for new tasks."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Fresh:
-    """What is shown once, right after it was made; and an address that was refused."""
+    """The secrets that are shown once, right after their creation, or a rejected webhook URL with its error."""
 
     feed: str = ""
     webhook_secret: str = ""
     line_code: str = ""
-    line_friend: str = ""  # address that opens the account of the installation in LINE
-    line_chat: str = ""  # the same, with the code ready for sending
+    line_friend: str = ""  # The URL that opens the installation's account in LINE.
+    line_chat: str = ""  # The URL that opens the chat with the code ready to send.
     url: str = ""
     url_error: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MuteTyped:
-    """A plan to be muted as it was typed."""
+    """The input of the form that mutes a plan."""
 
     about: str = ""
     reason: str = ""
@@ -96,7 +96,7 @@ class MuteTyped:
 @blueprint.get("")
 @signed_in
 def show() -> str:
-    """Show how the person is told."""
+    """Show the person's notification settings."""
     with reading() as read:
         return settings_page(read, typed=MuteTyped(about=request.args.get("about", "")[:LONGEST_KEY]))
 
@@ -104,37 +104,37 @@ def show() -> str:
 @blueprint.post("")
 @signed_in
 def save() -> Response:
-    """Save the choices; what is not offered on the page stays as it was."""
+    """Save the preferences. Settings that the page does not offer stay unchanged."""
     person, form = current_user.person_id, request.form
     ticked, kinds = set(form.getlist("tell")), _own_kinds()
 
-    def act(uow: UnitOfWork) -> str | None:
+    def store_preferences(uow: UnitOfWork) -> str | None:
         before = wishes_of(uow.session, person)
-        open_ = open_channels(uow.session, person)
+        available = open_channels(uow.session, person)
         choices = {
             str(kind): tuple(
                 channel
                 for channel in Channel
                 if (
                     f"{kind}:{channel}" in ticked
-                    if channel in open_ and kind in kinds
+                    if channel in available and kind in kinds
                     else channel in before.channels(kind)
                 )
             )
             for kind in MessageKind
         }
-        every = before.choices.get(EVERY_KIND, ())
-        wishes = Wishes(
-            choices={**choices, EVERY_KIND: every},  # kinds that come with a later version
+        default_channels = before.choices.get(EVERY_KIND, ())
+        preferences = Wishes(
+            choices={**choices, EVERY_KIND: default_channels},  # Applies to kinds that later releases add.
             digest=form.get("digest") == "on",
             new_tasks=NewTasks(form["new_tasks"]) if form.get("new_tasks") in set(NewTasks) else before.new_tasks,
             quiet=_quiet(form.get("quiet_from", ""), form.get("quiet_to", "")),
             language=form.get("language", "") if form.get("language") in LANGUAGES else before.language,
         )
-        save_wishes(uow.session, person, wishes, now=uow.now)
-        return wishes.language if wishes.language != before.language else None
+        save_wishes(uow.session, person, preferences, now=uow.now)
+        return preferences.language if preferences.language != before.language else None
 
-    if another_language := transact(act):
+    if another_language := transact(store_preferences):
         speak(another_language)
     flash(_("Saved. This applies from the next message."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
@@ -146,28 +146,28 @@ def add_mute() -> Response | tuple[str, int]:
     """Mute a plan or cycle for a while."""
     person, form = current_user.person_id, request.form
     key, reason, days = form.get("about", "")[:LONGEST_KEY], form.get("reason", ""), form.get("days", "")
-    silence = int(days) if days in {str(choice) for choice in SILENCES} else SILENCES[0]
+    mute_days = int(days) if days in {str(choice) for choice in SILENCES} else SILENCES[0]
 
-    def act(uow: UnitOfWork) -> None:
+    def store_mute(uow: UnitOfWork) -> None:
         if key not in _subjects_of(uow, person, key=""):
             raise MuteRefused
-        until = day_of(uow.now) + dt.timedelta(days=silence)
+        until = day_of(uow.now) + dt.timedelta(days=mute_days)
         mute(uow.session, person, key, reason=reason, until=until, now=uow.now)
 
     try:
-        transact(act)
+        transact(store_mute)
     except MuteRefused:
         with reading() as read:
-            typed = MuteTyped(about=key, reason=reason, days=silence, is_wrong=True)
+            typed = MuteTyped(about=key, reason=reason, days=mute_days, is_wrong=True)
             return settings_page(read, typed=typed), 422
-    flash(_("Muted for %(days)s days. Messages still appear in your list.", days=silence), "done")
+    flash(_("Muted for %(days)s days. Messages still appear in your list.", days=mute_days), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
 
 @blueprint.post("/unmute")
 @signed_in
 def end_mute() -> Response:
-    """Hear of a plan or cycle again."""
+    """Unmute a plan or cycle."""
     key = request.form.get("about", "")[:LONGEST_KEY]
     transact(lambda uow: unmute(uow.session, current_user.person_id, key))
     flash(_("The plan is no longer muted."), "done")
@@ -177,28 +177,28 @@ def end_mute() -> Response:
 def _own_kinds() -> list[MessageKind]:
     """Return the kinds of messages that the signed-in person may ever get."""
     is_administrator = administers(current_user.all_groups)
-    chosen = (kind for kind in MessageKind if kind not in OF_ACCOUNTS)
-    return [kind for kind in chosen if is_administrator or kind not in OF_PROCESSES]
+    configurable = (kind for kind in MessageKind if kind not in OF_ACCOUNTS)
+    return [kind for kind in configurable if is_administrator or kind not in OF_PROCESSES]
 
 
 def open_channels(session: Session, person: str) -> frozenset[Channel]:
-    """Return by which channels a person can be reached, of those that this installation offers."""
-    known = {address.channel for address in addresses_of(session, person)}
+    """Return the configured channels on which a person has an address."""
+    with_address = {address.channel for address in addresses_of(session, person)}
     row = session.get(Person, person)
     if row is not None and row.email:
-        known.add(Channel.EMAIL)
-    return frozenset(channel for channel in offered(composition().settings) if channel in known)
+        with_address.add(Channel.EMAIL)
+    return frozenset(channel for channel in offered(composition().settings) if channel in with_address)
 
 
 def choose(uow: UnitOfWork, person: str, channel: Channel) -> None:
-    """Let everything be told by a channel that a person has just opened; they can untick what they do not want."""
-    wishes = wishes_of(uow.session, person)
-    choices = {kind: tuple(dict.fromkeys([*channels, channel])) for kind, channels in wishes.choices.items()}
-    save_wishes(uow.session, person, replace(wishes, choices=choices), now=uow.now)
+    """Enable a newly added channel for all kinds of message. The person can then untick unwanted kinds."""
+    preferences = wishes_of(uow.session, person)
+    choices = {kind: tuple(dict.fromkeys([*channels, channel])) for kind, channels in preferences.choices.items()}
+    save_wishes(uow.session, person, replace(preferences, choices=choices), now=uow.now)
 
 
 def settings_page(read: Reading, *, fresh: Fresh | None = None, typed: MuteTyped | None = None) -> str:
-    """Return the page, with what was just made or typed."""
+    """Render the settings page, with any newly created secrets or rejected input."""
     person, settings, typed = current_user.person_id, composition().settings, typed or MuteTyped()
     row = read.session.get(Person, person)
     muted = mutes_of(read.session, person, read.now)
@@ -230,14 +230,24 @@ def settings_page(read: Reading, *, fresh: Fresh | None = None, typed: MuteTyped
 
 
 def _subjects_of(read: UnitOfWork, person: str, *, key: str) -> dict[str, str]:
-    """Return the plans and cycles of which a person was told lately, by title, and the one asked for if it is one."""
-    told = page(read.session, person, limit=_LOOKED_THROUGH)
-    keys = dict.fromkeys(found for message in told if isinstance(found := message.facts.get("business_key"), str))
+    """Return the titles of the plans and cycles in a person's recent notifications, with `key` first if present."""
+    messages = page(read.session, person, limit=_LOOKED_THROUGH)
+    keys = dict.fromkeys(
+        business_key for message in messages if isinstance(business_key := message.facts.get("business_key"), str)
+    )
     subjects = composition().panels.subjects(read, list(keys))
-    chosen = [key] if key in subjects else []
-    return {one: subjects[one].title for one in dict.fromkeys([*chosen, *keys]) if one in subjects}
+    preselected = [key] if key in subjects else []
+    return {
+        subject_key: subjects[subject_key].title
+        for subject_key in dict.fromkeys([*preselected, *keys])
+        if subject_key in subjects
+    }
 
 
 def _quiet(start: str, end: str) -> Quiet | None:
-    known = {hour.isoformat("minutes"): hour for hour in HOURS}
-    return Quiet(known[start], known[end]) if start in known and end in known and start != end else None
+    hours_by_text = {hour.isoformat("minutes"): hour for hour in HOURS}
+    return (
+        Quiet(hours_by_text[start], hours_by_text[end])
+        if start in hours_by_text and end in hours_by_text and start != end
+        else None
+    )

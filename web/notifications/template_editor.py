@@ -60,7 +60,7 @@ _DAYS_LEFT: Final = {MessageKind.OVERDUE: -1, MessageKind.OVERDUE_BELOW: -1, Mes
 _PROVINCE: Final = "TH-52"
 _PLAN_KEY: Final = "preview"
 
-_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
+_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # These concern no process's tasks.
 SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
 
@@ -73,7 +73,7 @@ value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*c
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """Which text a page is about; in a draft, if it is that of one process."""
+    """The template that a page shows. `draft` is set if the template belongs to one process."""
 
     name: str
     language: str
@@ -81,16 +81,16 @@ class Asked:
 
     @property
     def file(self) -> str:
-        """In which file of the draft it stands."""
+        """The name of the template's file in the draft."""
         return template_language.file_of(self.name, self.language)
 
     @property
     def editable(self) -> bool:
-        """Tell whether it can be changed."""
+        """Whether the template can be changed."""
         return self.draft is None or self.draft.state is DraftState.EDITING
 
     def address(self, endpoint: str, language: str = "") -> str:
-        """Return where a page about the same text is, or about that of another language."""
+        """Return the URL of a page for this template, optionally in another language."""
         draft_id = self.draft.id if self.draft is not None else None
         return url_for(endpoint, name=self.name, language=language or self.language, draft_id=draft_id)
 
@@ -98,7 +98,7 @@ class Asked:
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
 def index() -> str:
-    """List the texts with the version that counts."""
+    """List the templates with their current versions."""
     with reading() as read:
         draft = _draft(read)
         versions = newest_versions(read.session) if draft is None else _marks_in(read, draft)
@@ -114,11 +114,11 @@ def index() -> str:
 @blueprint.get("/edit")
 @requires_role(ADMINISTRATOR)
 def edit() -> str:
-    """Show a text for changing, with an example."""
+    """Show the form for editing a template, with a preview."""
     with reading() as read:
-        asked = _asked(read)
-        form = _form(read, asked)
-        return _page(read, asked, form, example=form.record.text)
+        selection = _asked(read)
+        form = _form(read, selection)
+        return _page(read, selection, form, example=form.record.text)
 
 
 @blueprint.post("/edit")
@@ -126,77 +126,81 @@ def edit() -> str:
 def save() -> Response | str | tuple[str, int]:
     """Preview or save a template, or restore the default. A draft is approved as a whole, later."""
     with reading() as read:
-        asked = _asked(read)
-        form = _form(read, asked)
+        selection = _asked(read)
+        form = _form(read, selection)
     if form.validate() and form.act == "preview":
         with reading() as read:
-            return _page(read, asked, form, example=form.text())
+            return _page(read, selection, form, example=form.text())
     try:
-        if _save(asked, form):
+        if _save(selection, form):
             message = _("Saved. New messages will use this template.")
-            if asked.draft is not None:
+            if selection.draft is not None:
                 message = _("Saved. It will be part of the version deployed from this draft.")
             flash(message, "done")
-            return redirect(asked.address("message_texts.edit"), code=303)
+            return redirect(selection.address("message_texts.edit"), code=303)
     except (WordingChanged, DraftChanged):
         with reading() as read:
-            form = _form(read, asked, form.values)
+            form = _form(read, selection, form.values)
             form.add_error("body", _("Somebody saved another version in the meantime. Compare, then save yours again."))
-            return _page(read, asked, form, is_late=True), form.status
+            return _page(read, selection, form, is_late=True), form.status
     except DraftNotEditable:
         form.add_error("body", _("This draft is not being edited any more. Nothing was changed."))
     with reading() as read:
-        return _page(read, asked, form, is_late=form.status == HTTPStatus.CONFLICT), form.status
+        return _page(read, selection, form, is_late=form.status == HTTPStatus.CONFLICT), form.status
 
 
-def _form(read: Reading, asked: Asked, initial: Mapping[str, object] | None = None) -> TemplateForm:
+def _form(read: Reading, selection: Asked, initial: Mapping[str, object] | None = None) -> TemplateForm:
     def load(source: Reading) -> StoredTemplate:
-        return StoredTemplate(_seen(source, asked), _present(source, asked))
+        return StoredTemplate(_seen(source, selection), _present(source, selection))
 
-    return TemplateForm(read, load, initial, language=asked.language, needs_reason=asked.draft is None)
+    return TemplateForm(read, load, initial, language=selection.language, needs_reason=selection.draft is None)
 
 
-def _save(asked: Asked, form: TemplateForm) -> Saved[None] | None:
+def _save(selection: Asked, form: TemplateForm) -> Saved[None] | None:
     def command() -> ChangeMessageText:
         text = form.text()
-        return ChangeMessageText(asked.name, asked.language, text.subject, text.body, form.version, form.reason)
+        return ChangeMessageText(selection.name, selection.language, text.subject, text.body, form.version, form.reason)
 
-    if (draft := asked.draft) is None:
+    if (draft := selection.draft) is None:
         return form.submit_change(command)
-    return form.submit(lambda uow: _save_in_draft(uow, draft.id, asked, form.text(), form.version))
+    return form.submit(lambda uow: _save_in_draft(uow, draft.id, selection, form.text(), form.version))
 
 
 @converts("message_texts.save")
-def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeMessageText:
+def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeMessageText:
     """Find the template by the title and the old text in the summary, because the form names neither."""
-    title, _label, texts = sent.summary.split("\n", 2)
+    title, _label, texts = stored_form.summary.split("\n", 2)
     names: set[str] = set()
     for locale in LANGUAGES:
         with force_locale(locale):
-            names.update(name for name, words in MESSAGE_TEXTS.items() if str(words) == title)
-    present = {(name, code): _present(read, Asked(name, code, None)) for name in names for code in LANGUAGES}
-    found = [key for key, old in present.items() if texts.startswith(f"{old.subject}\n{old.body}\n")]
-    if len(found) != 1:
+            names.update(name for name, label in MESSAGE_TEXTS.items() if str(label) == title)
+    current_templates = {(name, code): _present(read, Asked(name, code, None)) for name in names for code in LANGUAGES}
+    matches = [key for key, old in current_templates.items() if texts.startswith(f"{old.subject}\n{old.body}\n")]
+    if len(matches) != 1:
         raise RequestOutdated
     subject, body = (
-        "" if sent.first("act") == "shipped" else sent.first(part).replace("\r\n", "\n").strip()
+        "" if stored_form.first("act") == "shipped" else stored_form.first(part).replace("\r\n", "\n").strip()
         for part in ("subject", "body")
     )
-    return ChangeMessageText(*found[0], subject, body, sent.number("seen"), sent.first("reason").strip())
+    return ChangeMessageText(
+        *matches[0], subject, body, stored_form.number("seen"), stored_form.first("reason").strip()
+    )
 
 
-def _save_in_draft(uow: UnitOfWork, draft_id: int, asked: Asked, typed: Text, seen: int) -> None:
+def _save_in_draft(uow: UnitOfWork, draft_id: int, selection: Asked, template: Text, seen_version: int) -> None:
     """Save a text in a draft, as a change that can be undone.
 
     Raises:
-        WordingChanged: It is not as it was seen.
-        DraftNotEditable: The draft is proposed, deployed or laid aside.
+        WordingChanged: The template has changed since the user loaded it.
+        DraftNotEditable: The draft has been proposed, deployed or discarded.
     """
-    draft = uow.drafts.get(draft_id)  # before its text: what is saved between the two is found by the revision
-    if (present := _seen(uow, asked)) != seen:
-        raise WordingChanged(f"Expected the text {seen}, but the draft has {present}.", version=present)
-    content = template_language.write_text(typed.subject, typed.body) if typed.body else None
-    uow.drafts.save(draft.id, {asked.file: content}, revision=draft.revision, undoable=True)
+    draft = uow.drafts.get(draft_id)  # Read first, so that its revision detects a save between the two reads.
+    if (current_version := _seen(uow, selection)) != seen_version:
+        raise WordingChanged(
+            f"Expected the text {seen_version}, but the draft has {current_version}.", version=current_version
+        )
+    content = template_language.write_text(template.subject, template.body) if template.body else None
+    uow.drafts.save(draft.id, {selection.file: content}, revision=draft.revision, undoable=True)
 
 
 def _page(
@@ -221,28 +225,28 @@ def _page(
 
 
 def _asked(read: Reading) -> Asked:
-    """Return the text that is asked for; what there is none of counts as not said."""
+    """Return the requested template. An unknown name or language falls back to the default."""
     name, language = request.values.get("name", ""), request.values.get("language", "")
-    known = name if name in MESSAGE_TEXTS else MESSAGE
-    return Asked(known, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
+    valid_name = name if name in MESSAGE_TEXTS else MESSAGE
+    return Asked(valid_name, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
 
 
 def _draft(read: Reading) -> Draft | None:
-    """Return the draft whose texts are asked for, None for those of all processes; 404 where there is no such draft."""
+    """Return the requested draft, or None for the general templates. An unknown draft gives 404."""
     draft_id = request.args.get("draft_id", type=int)
     return None if draft_id is None else read.drafts.get(draft_id)
 
 
-def _seen(read: Reading, asked: Asked) -> int:
-    """Return by what a save tells later which text it was made on: the version, in a draft a mark; 0 where none is."""
-    if asked.draft is not None:
-        return _marks_in(read, asked.draft).get((asked.name, asked.language), 0)
-    newest = newest_wording(read.session, asked.name, asked.language)
+def _seen(read: Reading, selection: Asked) -> int:
+    """Return the value that detects concurrent edits: the version, a checksum in a draft, or 0 if unsaved."""
+    if selection.draft is not None:
+        return _marks_in(read, selection.draft).get((selection.name, selection.language), 0)
+    newest = newest_wording(read.session, selection.name, selection.language)
     return newest.version if newest is not None else 0
 
 
 def _marks_in(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
-    """Return a mark of the content of each text that a draft has, by name and language."""
+    """Return a checksum of each template in a draft, by name and language."""
     files = read.drafts.files(draft.id)
     texts = (Asked(name, language, draft) for name in MESSAGE_TEXTS for language in LANGUAGES)
     return {
@@ -252,12 +256,12 @@ def _marks_in(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
     }
 
 
-def _present(read: Reading, asked: Asked) -> Text:
-    """Return the text that counts: in a draft its own, where it has one."""
-    content = None if asked.draft is None else read.drafts.files(asked.draft.id).get(asked.file)
+def _present(read: Reading, selection: Asked) -> Text:
+    """Return the template that applies, preferring the draft's own."""
+    content = None if selection.draft is None else read.drafts.files(selection.draft.id).get(selection.file)
     if content is not None:
         return template_language.read_text(content)
-    return template_language.text_of(read, lookup_order(asked.name), asked.language)
+    return template_language.text_of(read, lookup_order(selection.name), selection.language)
 
 
 def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter:
@@ -291,16 +295,16 @@ def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter
 
 def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
     """Return the facts that the sentence of this kind of message needs."""
-    calendar, me = read_calendar(read.session, (NATION,)), current_user.person_id
+    calendar, user_id = read_calendar(read.session, (NATION,)), current_user.person_id
     day = calendar.days_off.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
     due, note = calendar.due_moment(day).isoformat(), _("Time for a second reading")
     if kind in OF_PROCESSES:
         step = _("Hold the public hearing")
         return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step}
     if kind in OF_ACCOUNTS:
-        return {"account": current_user.login, "until": due, "by": me}
+        return {"account": current_user.login, "until": due, "by": user_id}
     if kind in IN_ONES_NAME:
-        people = {"person": me, "by": me, "approved_by": me}
+        people = {"person": user_id, "by": user_id, "approved_by": user_id}
         return {"name": "2145/2567", "what": WayIn.SLIP, "group": ADMIN, "from": due, **people}
     project = _("Community tourism project")
     by_kind: dict[MessageKind, dict[str, object]] = {

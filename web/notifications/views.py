@@ -1,4 +1,4 @@
-"""The bell, and the list of what a person was told, day by day."""
+"""The notification bell, the list of a person's notifications by day, and the links from them."""
 
 from __future__ import annotations
 
@@ -39,17 +39,20 @@ LARGEST_ID = 2**63 - 1
 @blueprint.get("")
 @signed_in
 def index() -> str:
-    """List what the person was told, the newest first."""
+    """List the person's notifications, the newest first."""
     before = int_cursor("before")
     unread = request.args.get("show") == "unread"
     with reading() as read:
         person = current_user.person_id
-        found = page(read.session, person, limit=PAGE + 1, before=before, unread=unread, gathered=True)
-        shown, pagination = cursor_page("before", found, PAGE, lambda one: one.id)
-        said = _once_a_day(shown, _say_all(read, shown))
-        days = [(day, list(inside)) for day, inside in groupby(said, lambda one: bangkok_date(one.at))]
-        asked = int_cursor("elsewhere")
-        elsewhere = _own_message(read, asked) if asked else None
+        messages = page(read.session, person, limit=PAGE + 1, before=before, unread=unread, gathered=True)
+        page_messages, pagination = cursor_page("before", messages, PAGE, lambda message: message.id)
+        descriptions = _once_a_day(page_messages, _say_all(read, page_messages))
+        days = [
+            (day, list(of_day))
+            for day, of_day in groupby(descriptions, lambda description: bangkok_date(description.at))
+        ]
+        elsewhere_id = int_cursor("elsewhere")
+        elsewhere = _own_message(read, elsewhere_id) if elsewhere_id else None
         return render_template(
             "notifications/index.html",
             elsewhere=elsewhere,
@@ -58,7 +61,7 @@ def index() -> str:
             today=bangkok_date(read.now),
             yesterday=bangkok_date(read.now - dt.timedelta(days=1)),
             only_unread=unread,
-            newest=shown[0].id if shown else None,
+            newest=page_messages[0].id if page_messages else None,
             pagination=pagination,
         )
 
@@ -67,7 +70,7 @@ def index() -> str:
 @signed_in
 @background
 def bell() -> Response:
-    """Answer the bell when its count differs from what the page shows, else nothing."""
+    """Return the bell's markup if the unread count differs from the page's, and otherwise 204."""
     if request.args.get("seen", "") == str(current_user.unread):
         return make_response("", 204)
     return make_response(render_template("notifications/_bell.html"))
@@ -76,18 +79,18 @@ def bell() -> Response:
 @blueprint.get("/<int:message_id>")
 @signed_in
 def follow(message_id: int) -> AnyResponse:
-    """Go to what a message is about, or to all new tasks that stand with it; it counts as read from then on."""
+    """Mark a message as read, and redirect to its subject or to all new tasks of its group."""
     with unit_of_work() as uow:
         message = _own_message(uow, message_id)
         if message is None:
             abort(404)
         mark_read(uow.session, current_user.person_id, message_id, now=uow.now)
-    place = _place_of(message, whole=request.args.get("all") is not None)
-    if not place and _other_capacity(message) is not None:
+    target_url = _place_of(message, whole=request.args.get("all") is not None)
+    if not target_url and _other_capacity(message) is not None:
         return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
-    if not place:
+    if not target_url:
         flash(_("You cannot open this item in your current position."), "due")
-    return redirect(place or url_for("notifications.index"), code=303)
+    return redirect(target_url or url_for("notifications.index"), code=303)
 
 
 @blueprint.post("/<int:message_id>/read")
@@ -111,21 +114,21 @@ def read_all() -> AnyResponse:
 
 
 def _own_message(read: Reading, message_id: int) -> Message | None:
-    found = page(read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1)
-    return found[0] if found and found[0].id == message_id else None
+    messages = page(read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1)
+    return messages[0] if messages and messages[0].id == message_id else None
 
 
 def _tab_of(message: Message) -> str:
-    """Return the part of a plan's page that a message is about; empty where it is about the whole."""
+    """Return the tab of the plan's page that a message concerns, or "" for the whole plan."""
     if message.facts.get("next") == Next.NEXT_MEETING and message.facts.get("remarks"):
         return "observations"
     return "consultations" if message.kind is MessageKind.OPINION_ANSWERED or "round" in message.facts else ""
 
 
 def _place_of(message: Message, *, whole: bool) -> str:
-    """Return where a message leads, empty where it leads nowhere in the present capacity.
+    """Return the URL for a message, or "" if the user cannot open it in their current capacity.
 
-    With `whole` it is the list in which all new tasks stand that were told together.
+    With `whole_group`, the URL is that of the inbox, which lists all new tasks of the group.
     """
     facts = message.facts
     may_see = "confirmation" in facts or _may_see_task(message)
@@ -134,7 +137,8 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK} and "seal" not in facts:
         return _place_of_substitute(message) if facts.get("own") or facts.get("ended") else _place_of_position(facts)
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not administers(current_user.all_groups))):
-        return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
+        # Heads make requests there.
+        return _place_of_request(facts) if may_see else url_for("staffing.offices")
     if not is_owner(message):
         return _place_of_subject(message)
     if whole and may_see:
@@ -143,7 +147,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
 
 
 def _place_in_content(message: Message) -> str:
-    cycle, _sign, unit = _key(message).partition("/")
+    cycle, _separator, unit = _key(message).partition("/")
     if message.kind is MessageKind.PLAN_CUT:
         return url_for("projects.index", cycle=cycle, unit=unit)
     if "offer" in message.facts:
@@ -165,7 +169,7 @@ def _place_in_register(message: Message) -> str:
 
 
 def _place_of_subject(message: Message) -> str:
-    """Return the page of what a message is about; of several results of a meeting, the list of them."""
+    """Return the URL of a message's subject, or of the list of decisions for several results of a meeting."""
     for fact, endpoint, argument in (
         ("subscription", "data_subscriptions.show", "subscription_id"),
         ("project_change", "project_changes.show", "change_id"),
@@ -177,8 +181,8 @@ def _place_of_subject(message: Message) -> str:
         return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
     if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:
         return _place_in_register(message)
-    is_of_content = message.kind is MessageKind.PLAN_CUT or message.facts.keys() & {"part", "about", "offer"}
-    if is_of_content and message.facts["group"] in current_user.actor.groups:
+    concerns_content = message.kind is MessageKind.PLAN_CUT or message.facts.keys() & {"part", "about", "offer"}
+    if concerns_content and message.facts["group"] in current_user.actor.groups:
         return _place_in_content(message)
     with reading() as read:
         if task := _done_for_reader(read, message):
@@ -191,7 +195,7 @@ def _place_of_subject(message: Message) -> str:
 
 
 def _done_for_reader(read: Reading, message: Message) -> str | None:
-    """Return the task that somebody has done in the reader's name, where it opens in the present capacity."""
+    """Return the ID of the task done in the user's name, if they can open it in their current capacity."""
     facts = message.facts
     if not (facts.get("for_you") or facts.get("signed")) or facts.get("withdrawn"):
         return None
@@ -201,13 +205,13 @@ def _done_for_reader(read: Reading, message: Message) -> str | None:
 
 
 def _place_of_substitute(message: Message) -> str:
-    """Return the inbox, unless the reader has to switch to the position in which they stand in."""
-    is_there = message.facts.get("ended") or message.facts["group"] in current_user.actor.groups
-    return url_for("tasks.inbox") if is_there or _other_capacity(message) is None else ""
+    """Return the inbox URL, or "" if the user must first switch to the capacity of substitute."""
+    needs_no_switch = message.facts.get("ended") or message.facts["group"] in current_user.actor.groups
+    return url_for("tasks.inbox") if needs_no_switch or _other_capacity(message) is None else ""
 
 
 def _place_of_position(facts: Mapping[str, object]) -> str:
-    """Return the page of the position that a message is about; where there is no such position, what is stuck."""
+    """Return the URL of the position that a message concerns, or of the incidents if there is no such position."""
     if "away" in facts or (facts.get("unsignable") and facts["group"] not in {ADMIN, facts["position"]}):
         return url_for("staffing.offices")
     if "absence" in facts or (facts.get("unsignable") and facts["group"] == facts["position"]):
@@ -222,7 +226,7 @@ def _place_of_position(facts: Mapping[str, object]) -> str:
 
 
 def _place_of_request(facts: Mapping[str, object]) -> str:
-    """Return where what waits for a second person is approved."""
+    """Return the URL of the page on which a request is approved."""
     if "confirmation" in facts:
         return url_for("confirmations.show", number=facts["confirmation"])
     if "act" in facts:
@@ -234,40 +238,40 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
 
 def _may_see_task(message: Message) -> bool:
     facts = message.facts
-    whose, group = facts.get("assignee"), facts.get("group")
-    is_by_name = whose is None and not group and is_owner(message)
-    return whose == current_user.person_id or is_by_name or group in current_user.actor.groups
+    assignee, group = facts.get("assignee"), facts.get("group")
+    is_by_name = assignee is None and not group and is_owner(message)
+    return assignee == current_user.person_id or is_by_name or group in current_user.actor.groups
 
 
 def _other_capacity(message: Message) -> Capacity | None:
-    """Return the other capacity in which what a message is about can be opened, where there is one."""
+    """Return another capacity of the user in which the message's subject can be opened, if there is one."""
     group = message.facts.get("group")
-    others = (held for held in current_user.capacities if held != current_user.capacity)
-    return next((held for held in others if group in held.groups), None)
+    others = (capacity for capacity in current_user.capacities if capacity != current_user.capacity)
+    return next((capacity for capacity in others if group in capacity.groups), None)
 
 
 def _say_all(read: Reading, messages: Sequence[Message]) -> list[Said]:
-    others = gathered_with(read.session, current_user.person_id, messages)
+    groups = gathered_with(read.session, current_user.person_id, messages)
     subjects = _subjects(
-        read, [*messages, *(one for together in others.values() for one in still_waiting(together)[:1])]
+        read, [*messages, *(message for group in groups.values() for message in still_waiting(group)[:1])]
     )
     return [
         say(message, subjects.get(_key(message)))
         if message.gathered_at is None
-        else say_together(with_names(read, others[message.gathered_at]), subjects)
+        else say_together(with_names(read, groups[message.gathered_at]), subjects)
         for message in with_names(read, messages)
     ]
 
 
-def _once_a_day(messages: Sequence[Message], said: Sequence[Said]) -> list[Said]:
-    """Return messages in words, the newest first, without what was said of the same act on the same day already.
+def _once_a_day(messages: Sequence[Message], descriptions: Sequence[Said]) -> list[Said]:
+    """Return the descriptions, the newest first, without repeats for the same task on the same day.
 
-    So it is where a task was opened late, or an outage is caught up with: several rungs speak on one morning.
+    Repeats occur when several escalation levels fire on one morning, after a late start or an outage.
     """
-    lines: dict[tuple[dt.date, str, str], Said] = {}
-    for message, one in zip(messages, said, strict=True):
-        lines.setdefault((bangkok_date(one.at), act_of(message), one.text), one)
-    return list(lines.values())
+    unique: dict[tuple[dt.date, str, str], Said] = {}
+    for message, description in zip(messages, descriptions, strict=True):
+        unique.setdefault((bangkok_date(description.at), act_of(message), description.text), description)
+    return list(unique.values())
 
 
 def _subjects(read: Reading, messages: Sequence[Message]) -> Mapping[str, Subject]:

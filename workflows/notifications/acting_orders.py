@@ -1,4 +1,4 @@
-"""Tells whoever holds a position that an order lets somebody else act in it, and who acts by it; and when that ends."""
+"""Notifies position holders and their substitutes when an acting order is issued, ended or changed."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from workflows.organization.roles import running_office
 
 
 def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:
-    """Tell at once all who hold the position while the order lasts, and who acts by it; not who wrote it.
+    """Urgently notify the substitute and all who hold the position during the order, except its author.
 
-    Of an order for somebody who is away only that person and the substitute hear. Nobody is told twice.
+    An order that covers an absence notifies only the absent person and the substitute. Nobody is notified twice.
     """
     facts = {
         "name": order.number,
@@ -35,19 +35,19 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
     people = {*session.scalars(_whose(order, now, order.valid_to)), order.person_id} - {order.recorded_by}
     notices = [
         Notice(
-            person_id=one,
+            person_id=person,
             kind=MessageKind.ACTED_FOR,
             key=f"order:{order.id}",
-            facts=facts | {"own": one == order.person_id},
+            facts=facts | {"own": person == order.person_id},
             urgent=True,
         )
-        for one in sorted(people)
+        for person in sorted(people)
     ]
     notify(session, notices, now=now)
 
 
 def tell_of_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:
-    """Tell at once who stands in that somebody has ended that before its time, or has called it off."""
+    """Urgently notify a substitute that someone else has ended their assignment early or cancelled it."""
     if isinstance(row, Absence):
         person, order = row.substitute_id, next(iter(orders_of(session, [row.id])), None)
     else:
@@ -66,9 +66,9 @@ def tell_of_end(session: Session, row: ActingOrder | Absence, *, by: str, now: d
 
 
 def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | None, now: dt.datetime) -> None:
-    """Tell at once who is away, or holds the position, that the term of who stands in has moved the end of that.
+    """Urgently notify the absent person or the holders that the substitute's own term has moved the end date.
 
-    Who stands in hears of their own order, and the office of somebody who is away of the days without anybody.
+    The substitute is notified about their own order, and an absent person's office about the uncovered days.
     """
     until = row.valid_to.isoformat() if row.valid_to is not None else None
     facts: dict[str, object] = {
@@ -80,22 +80,28 @@ def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | N
     if isinstance(row, Absence):
         facts |= {"person": row.substitute_id, "absence": row.id}
         offices = set(filter(None, map(running_office, held_by(session, row.person_id, now))))
-        runs = holders_of_any(session, offices, now) if cut is not None else ()
-        told = {one.person: facts | {"away": row.person_id} for one in runs} | {row.person_id: facts}
+        office_heads = holders_of_any(session, offices, now) if cut is not None else ()
+        facts_by_person = {head.person: facts | {"away": row.person_id} for head in office_heads} | {
+            row.person_id: facts
+        }
     else:
         facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
-        whose = session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)).all()
-        told = dict.fromkeys(whose if row.absence_id is None else (), facts)  # else its absence tells
-        told[row.person_id] = facts | {"own": True}
+        holders = session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)).all()
+        # An absence has its own notice.
+        facts_by_person = dict.fromkeys(holders if row.absence_id is None else (), facts)
+        facts_by_person[row.person_id] = facts | {"own": True}
     key, kind = f"other-end:{uuid.uuid4().hex}", MessageKind.ACTED_FOR
-    notices = [Notice(person_id=one, kind=kind, key=key, facts=told[one], urgent=True) for one in sorted(told)]
+    notices = [
+        Notice(person_id=person, kind=kind, key=key, facts=facts_by_person[person], urgent=True)
+        for person in sorted(facts_by_person)
+    ]
     notify(session, notices, now=now)
 
 
 def _whose(order: ActingOrder, now: dt.datetime, end: dt.datetime | None) -> Select[str]:
-    """Return whose rights the order hands on, up to a moment."""
+    """Return a query for the people whose authority the order delegates before `end`."""
     if order.absence_id is not None:
         return select(Absence.person_id).where(Absence.id == order.absence_id)
-    lasts = or_(Holding.valid_to.is_(None), Holding.valid_to > max(order.valid_from, now))
-    held = select(Holding.person_id).where(Holding.position == order.position, lasts)
-    return held if end is None else held.where(Holding.valid_from < end)
+    overlaps = or_(Holding.valid_to.is_(None), Holding.valid_to > max(order.valid_from, now))
+    holders = select(Holding.person_id).where(Holding.position == order.position, overlaps)
+    return holders if end is None else holders.where(Holding.valid_from < end)

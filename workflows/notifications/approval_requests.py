@@ -1,4 +1,4 @@
-"""Tells administrators of what waits for their approval, and who has proposed it what became of it."""
+"""Notifies administrators of proposals that need their approval, and proposers of the result."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from workflows.organization.approvals.notices import RequestNotice, approvers
 from workflows.organization.roles import ADMIN
 
 SETTLED: Final = "settled"
-"""The reason that stands in the delivery log of what needs nobody any more."""
+"""The reason in the delivery log for a notification whose request no longer needs a decision."""
 
 _DECIDED: Final = frozenset({"approved", "returned", "refused"})
 _ENDS_WAITING: Final = _DECIDED | {"approved_alone", "withdrawn"}
@@ -28,10 +28,10 @@ _N: Final = Notification.__table__.c
 
 
 class ProposalNotices:
-    """A listener of the engine: four eyes need somebody who knows that they are asked."""
+    """An engine listener that sends the notifications for the two-person approval of process drafts."""
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
-        """Tell of a proposal, or of what became of it."""
+        """Notify people of a proposed draft or of its result."""
         if not isinstance(event, engine.events.DraftMoved):
             return
         if event.kind in _ENDS_WAITING:
@@ -44,7 +44,7 @@ class ProposalNotices:
 
 
 def _is_told(event: engine.events.DraftMoved) -> bool:
-    """Tell whether the author hears of it: of a decision, and when it takes effect on a later day."""
+    """Return whether the event is a decision, or a scheduled deployment, of which the proposer is notified."""
     return event.kind in _DECIDED or (event.kind in {"deployed", "unchanged"} and event.actor == SYSTEM.id)
 
 
@@ -58,9 +58,11 @@ def tell_of_proposal(
     what: str,
     now: dt.datetime,
 ) -> None:
-    """Tell people of what waits for a second person, or of the decision; `about` names it, `what` the event."""
-    said = {**facts, "group": ADMIN}
-    notices = [Notice(person_id=one, kind=kind, key=f"{about}{what}", facts=said) for one in sorted(people)]
+    """Notify people of a proposal or its result. `key_prefix` identifies the proposal and `key_suffix` the event."""
+    notice_facts = {**facts, "group": ADMIN}
+    notices = [
+        Notice(person_id=person, kind=kind, key=f"{about}{what}", facts=notice_facts) for person in sorted(people)
+    ]
     notify(session, notices, now=now)
 
 
@@ -72,13 +74,13 @@ def settle_proposal(
     now: dt.datetime,
     kind: MessageKind = MessageKind.PROPOSAL_WAITS,
 ) -> None:
-    """Take back what asks for a decision that nobody has to make any more: read in the list, and not sent later."""
-    asked = select(_N.id).where(
+    """Withdraw requests for a decision that is no longer needed, marking them as read and cancelling delivery."""
+    notification_ids = select(_N.id).where(
         _N.person_id.in_(people),
         _N.key.startswith(about, autoescape=True),
         _N.kind == str(kind),
     )
-    take_back(session, asked, reason=SETTLED, now=now)
+    take_back(session, notification_ids, reason=SETTLED, now=now)
 
 
 def notify_of_request(session: Session, notice: RequestNotice, now: dt.datetime) -> None:
@@ -95,16 +97,16 @@ def withdraw_request_notices(session: Session, key: str, people: Collection[str]
 def _tell(
     session: Session, event: engine.events.DraftMoved, people: Collection[str], kind: MessageKind, *, now: dt.datetime
 ) -> None:
-    later = event.kind == "approved" and event.effective_at is not None and event.effective_at > now
+    is_scheduled = event.kind == "approved" and event.effective_at is not None and event.effective_at > now
     facts = {
         "draft": event.draft_id,
         "name": event.title,
         "result": event.kind,
-        "note": event.note if event.kind != "refused" else "",  # what the gate says stands on the page of the draft
-        "effective": event.effective_at.isoformat() if event.effective_at and later else None,
+        "note": event.note if event.kind != "refused" else "",  # The draft's page shows the validation errors.
+        "effective": event.effective_at.isoformat() if event.effective_at and is_scheduled else None,
     }
-    what = f"{event.revision}:{event.kind}"
-    tell_of_proposal(session, kind, people, facts, about=_of_draft(event), what=what, now=now)
+    key_suffix = f"{event.revision}:{event.kind}"
+    tell_of_proposal(session, kind, people, facts, about=_of_draft(event), what=key_suffix, now=now)
 
 
 def _of_draft(event: engine.events.DraftMoved) -> str:

@@ -1,4 +1,4 @@
-"""What the notifications area contributes to the engine."""
+"""Declares the commands, listeners and scheduled jobs of the notifications area."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The ways in which a message reaches its person."""
+"""The channels through which notifications reach their recipients."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ from typing import Final
 
 
 class Channel(StrEnum):
-    """How a person is told; which of them an installation offers, its operator decides."""
+    """A notification channel. The operator decides which channels an installation offers."""
 
-    IN_APP = "in_app"  # the bell and the list: always, for it is the record of what a person was told
+    IN_APP = "in_app"  # Always enabled, because the notification list records what a user was sent.
     EMAIL = "email"
-    WEBHOOK = "webhook"  # signed, to an address of the person
+    WEBHOOK = "webhook"  # Signed requests to a URL that the user has chosen.
     LINE = "line"  # LINE Messaging API
     PUSH = "push"  # web push to the person's browsers
 
 
 OUTWARD: Final = tuple(channel for channel in Channel if channel is not Channel.IN_APP)
-"""The channels that leave the application: by them a delivery is written for each message."""
+"""The channels outside the application, for which a delivery is stored for each notification."""

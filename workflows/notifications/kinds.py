@@ -1,4 +1,4 @@
-"""What a person can be told, and the facts that each message has; the words for them are the pages' own."""
+"""The kinds of notifications and the facts that each one stores. The web layer supplies their wording."""
 
 from __future__ import annotations
 
@@ -10,171 +10,181 @@ from typing import Final
 class MessageKind(StrEnum):
     """The kinds of messages.
 
-    Most are about a task and have these facts: `clock`, `task_id`, `name`, `process_id`, `element_id`,
-    `business_key`, `unit`, `due` (ISO 8601, UTC), `rung` (working days after the due day, negative before it),
-    `working_days_late` (0 until it is late), `working_days_left` (on the day on which it is told, 0 from the due day
-    on), `came_late` (the date had passed before it came: its days are counted since then),
-    `as` (`owner`, `superior` or `second_superior`: why this person is told), `group` (the candidate group through
-    which), `assignee` (a person id, or null) and `late_seconds` (how much later than planned it was told).
+    Most are about a task and have these facts: `clock` (the deadline), `task_id`, `name`, `process_id`, `element_id`,
+    `business_key`, `unit`, `due` (ISO 8601, UTC), `rung` (the escalation level in working days after the due day,
+    negative before it), `working_days_late` (0 until the task is late), `working_days_left` (on the day of the
+    notification, 0 from the due day on), `came_late` (the task was overdue on arrival, so its days are counted from
+    then), `as` (why the person is notified: `owner`, `superior` or `second_superior`), `group` (the recipient's
+    candidate group), `assignee` (a person ID, or null) and `late_seconds` (the delay of the notification itself).
 
-    `new_task` has of these `task_id`, `name`, `process_id`, `element_id`, `business_key`, `unit`, `due` (or null),
-    `as`, `group` and `assignee`, and says `how` the task has come to this person (`Arrival`), `by` whom (a person id,
-    or null) and for what `reason` (empty where none was given).
+    `new_task` has `task_id`, `name`, `process_id`, `element_id`, `business_key`, `unit`, `due` (or null), `as`, `group`
+    and `assignee`. It adds `how` the task reached the recipient (`Arrival`), `by` (who caused it: a person ID, or null)
+    and `reason` (empty if none was given).
 
-    `due_moved` is about one or several tasks: the facts are those of the one that is due first, without those of rungs;
-    `old_due` is where it was due before, `count` how many have moved, `reason` why.
+    `due_moved` is about one or more tasks. It has the facts of the task that is due first, without the escalation
+    facts. It adds `old_due` (the previous due date), `count` (the number of tasks) and `reason`.
 
-    Those about a change of a process have `draft` (its number), `name`, `note`, `result` (what happened to it),
-    `effective` (the moment from which it holds, where that is still to come) and `group`; those about a repair have
-    `request` instead of `draft`, about another act for two `act`. `draft_comment` has the `step`, and as its `result`
-    `asked` or `answered`.
+    Messages about a process change have `draft` (its ID), `name`, `note`, `result`, `effective` (when it takes effect,
+    if that is in the future) and `group`. Instead of `draft`, a repair has `request`, and any other two-person approval
+    has `act`. `draft_comment` adds `step`, and its `result` is `asked` or `answered`.
 
-    `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
+    `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule under which the
+    decision was skipped).
 
-    `nobodys_task` has `name`, `business_key`, `group`, the `position` for which it waits, its `title`, and whether it
-    `exists`; `unsignable` where all who are in it are away or have written the plan.
+    `nobodys_task` has `name`, `business_key`, `group`, `position` (for which the task waits), `title` (of that
+    position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan.
 
-    `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
-    decision also `body`, its own `word`, `remarks` (how many came with it), whether it is `corrected`, its
-    `edition`, `fix_by` (a day, or null) and, where somebody decided by an order, `by` whom in which `capacity`;
-    of another task that was done so for the reader, its name as `signed`. `for_you` marks the holder in whose name
-    it was done; a submission has the number of its `letter`.
+    `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (the recipient's next step). A decision
+    adds `body`, `word` (the body's label for the outcome), `remarks` (their number), `corrected`, `edition` and
+    `fix_by` (a day, or null). If a substitute decided under an acting order, it adds `by` and `capacity`. For any other
+    task that a substitute did for the recipient, `signed` is the task's name. `for_you` marks the holder in whose name
+    it was done. A submission has the number of its official `letter`.
 
-    `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
-    opinion, the `reason` of its answer; `withdrawn` once the answers were taken back.
+    `opinion_answered` has `business_key`, `group` and `answers` (the count for each disposition). For a single opinion
+    it adds the `reason` of the answer. `withdrawn` is set once the answers have been withdrawn.
 
-    `opinions_wait` has `business_key`, `group`, the `round`, and either how many `threats` there may be, or the `count`
-    of unread opinions, how many of them are `held`, and the day `read_by`, or how many topics have `lost` an effect
-    without a reason.
+    `opinions_wait` has `business_key`, `group` and `round`. It adds either `threats` (the number of possible threats),
+    or `count` (unread opinions) with `held` (how many of them are held) and `read_by` (a day), or `lost` (the number of
+    topics whose promised change was dropped without a reason).
 
-    `plan_part` has `business_key`, `group`, `name` and `reason`; of one that is handed in, the `office` and the uid
-    of the `part`.
+    `plan_part` has `business_key`, `group`, `name` and `reason`. A submitted part adds `office` and `part` (its UID).
 
-    `plan_offer` has the `business_key` of the reader's plan, `group`, the `count` of offers, and of the first its id
-    as `offer`, its `province`, its `name`, `how` it stands, the name of the project `into` which it went, and the
-    `reason`.
+    `plan_offer` has `business_key` (of the recipient's plan), `group` and `count` (of offers). It describes the first
+    offer with `offer` (its ID), `province`, `name`, `how` (its state), `into` (the name of the project into which it
+    was merged) and `reason`.
 
     `plan_cut` has `business_key`, `group`, the `count` of projects and the `name` of the first.
 
-    `plan_comment` has `business_key`, `group`, the `name` and the uid (`about`) of its object, and its text as `note`;
-    once it is over, the `result` `settled`, or `answered` with the answer as `note`.
+    `plan_comment` has `business_key`, `group`, `name` and `about` (the name and UID of the commented object), and
+    `note` (the comment). Once it is resolved, `result` is `settled`, or `answered` with the answer in `note`.
 
     `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
 
-    `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
-    are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`. A project change
-    adds its id as `project_change` and the requester's `group`.
+    `own_matter` has `business_key` and `how` (`returned`, or the case's final state). If they are known, it adds `name`
+    (the step that caused this), `word` (the label of that step's outcome) and `reason`. A project change adds its ID as
+    `project_change` and the requester's `group`.
 
-    `stuck` has the `incident`, its `code`, the `name` of its step and the `business_key` of its run; of a broken
-    seal instead the hash as `seal`, the `edition` and the `business_key` of its plan. When LINE's monthly quota is
-    used up, it has `line_quota` instead.
+    `stuck` has `incident`, `code`, `name` (of the step) and `business_key` (of the instance). For a broken seal it
+    instead has `seal` (the hash), `edition` and the plan's `business_key`. When LINE's monthly quota is used up, it has
+    `line_quota` instead.
 
-    `taken_back` is about one or several tasks: `task_id`, `name`, `business_key` and `group` are those of the first,
-    `count` says how many, `how` what has become of them (`Loss`), `reason` why, where somebody has said so;
-    `all_in` that the national intake has closed by itself.
+    `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
+    adds `count`, `how` (a `Loss`), `reason` (if one was given) and `all_in` (the national intake closed automatically).
 
-    `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
-    down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end), and whether
-    it is the reader's `own`; to the office of somebody whose substitute goes, who is `away`; `ended` where
-    somebody has ended it before its time.
+    `acted_for` has `name` (the order's number), `group` (the position), `person` (the substitute), `by` (who recorded
+    it), `how` (the kind of order, missing in older messages), `from` and `until` (timestamps, null for no end) and
+    `own` (the recipient is the substitute). `away` names the absent person in a message to their office that the
+    substitute is leaving. `ended` is set if someone ended the order early.
 
-    `way_in` has `what` (`WayIn`), `by` (a person id; empty for the operator) and `approved_by` (the same, where one
-    person did it).
+    `way_in` has `what` (a `WayIn`), `by` (a person ID, empty for the operator) and `approved_by` (equal to `by` if one
+    person acted alone).
 
-    Those about an account have `account` (the name under which the person signs in), `until` (the moment at which the
-    enclosed link ends), `to` (the address to which the letter goes) and `by` (the person who sends it, or empty).
+    Account messages have `account` (the sign-in name), `until` (when the link expires), `to` (the email address) and
+    `by` (the person who sent it, or empty).
     """
 
-    NEW_TASK = "new_task"  # a task has come to this person
+    NEW_TASK = "new_task"  # the recipient has a new task
     DUE_SOON = "due_soon"  # a task is due in some working days
     DUE_TODAY = "due_today"  # a task is due today, or before the next working day
     OVERDUE = "overdue"  # a task is late
     OVERDUE_BELOW = "overdue_below"  # a task of a subordinate position is late
-    DUE_MOVED = "due_moved"  # a day off was announced or withdrawn: tasks are due on another day
+    DUE_MOVED = "due_moved"  # due dates moved because a holiday was announced or withdrawn
     PROPOSAL_WAITS = "proposal_waits"  # a change of a process, or a repair, waits for this person's approval
-    PROPOSAL_DECIDED = "proposal_decided"  # what this person has proposed is approved, returned, in force
-    DRAFT_COMMENT = "draft_comment"  # a step of this person's draft has a comment, or their comment its answer
-    LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
-    NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
-    STUCK = "stuck"  # a run cannot go on until an administrator mends it
-    PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
-    OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
+    PROPOSAL_DECIDED = "proposal_decided"  # the recipient's proposal was approved, returned or took effect
+    DRAFT_COMMENT = "draft_comment"  # the recipient's draft got a comment, or their comment got an answer
+    LEFT_OUT = "left_out"  # a plan skipped a decision that the recipient could have made
+    NOBODYS_TASK = "nobodys_task"  # a task is waiting for a vacant position that the recipient can fill
+    STUCK = "stuck"  # an incident has stopped an instance until an administrator fixes it
+    PLAN_RESULT = "plan_result"  # a body decided on a plan, the plan ended, or a province's input was settled
+    OPINION_ANSWERED = "opinion_answered"  # the opinions of the recipient's office on a draft were answered
     OPINIONS_WAIT = "opinions_wait"  # opinions wait to be read by this person, or one may be a threat
-    PLAN_PART = "plan_part"  # an office has handed in its part of a plan, or this person's office has it no longer
-    PLAN_OFFER = "plan_offer"  # a province has offered projects to its cluster or withdrawn one, or has its answer
-    PLAN_CUT = "plan_cut"  # somebody else has lowered the money of projects of this person's office
-    PLAN_COMMENT = "plan_comment"  # this person is to see to a comment on the content of a plan, or theirs is settled
+    PLAN_PART = "plan_part"  # an office submitted its part of a plan, or the recipient's part was recalled
+    PLAN_OFFER = "plan_offer"  # a province's project offer to its cluster was made, withdrawn or answered
+    PLAN_CUT = "plan_cut"  # someone else cut the budget of projects of the recipient's office
+    # a comment on plan content was assigned to the recipient, or theirs was resolved
+    PLAN_COMMENT = "plan_comment"
     DATA_SUBSCRIPTION = "data_subscription"  # a subscribed dataset has changes to review, or cannot be read
-    OWN_MATTER = "own_matter"  # a matter that this person has started was sent back, or is over
-    TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
-    ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds, or this person in one
-    WAY_IN = "way_in"  # somebody else has opened a way into the account of this person
-    INVITATION = "invitation"  # this person has an account, and a link by which to begin
-    NEW_PASSWORD = "new_password"  # noqa: S105 (a kind): a link by which this person sets another password
+    OWN_MATTER = "own_matter"  # a case that the recipient started was returned or has ended
+    TAKEN_BACK = "taken_back"  # someone else withdrew, reassigned or released the recipient's task
+    ACTED_FOR = "acted_for"  # an acting order names the recipient, or covers the recipient's position
+    WAY_IN = "way_in"  # someone else changed the access to the recipient's account
+    INVITATION = "invitation"  # a link for signing in to a new account
+    NEW_PASSWORD = "new_password"  # noqa: S105 - not a secret; a link for setting a new password
 
 
 class Arrival(StrEnum):
-    """How a task has come to somebody."""
+    """How a task reached the recipient."""
 
-    OPENED = "opened"  # the process has got that far
-    RETURNED = "returned"  # somebody has decided that it has to be done again, or better
+    OPENED = "opened"  # the process reached the step
+    RETURNED = "returned"  # the work was returned for changes
     REJECTED = "rejected"  # a body has not approved the plan
-    HANDED_OVER = "handed_over"  # to this person alone
-    GIVEN_BACK = "given_back"  # to those who may take it
-    REOPENED = "reopened"  # what had ended it was taken back
-    WAITING = "waiting"  # it was there before this person came into the position
+    HANDED_OVER = "handed_over"  # reassigned to the recipient
+    GIVEN_BACK = "given_back"  # released to its candidates
+    REOPENED = "reopened"  # the action that closed the task was undone
+    WAITING = "waiting"  # already open when the recipient took up the position
 
 
 class Loss(StrEnum):
-    """How a task has gone from somebody."""
+    """How a task was removed from a person."""
 
     WITHDRAWN = "withdrawn"  # nobody has to do it any more
-    HANDED_ON = "handed_on"  # another has it
-    RELEASED = "released"  # it is back with all who may take it
+    HANDED_ON = "handed_on"  # reassigned to someone else
+    RELEASED = "released"  # released to its candidates
 
 
 class WayIn(StrEnum):
-    """How somebody else than its owner could get into an account, or has changed whose it seems to be."""
+    """A change by someone other than the owner that affects an account's access or identity."""
 
-    SLIP = "slip"  # a link on paper
-    PASSWORD = "password"  # noqa: S105 (a kind): one that somebody else has set
-    SECOND_STEP = "second_step"  # it was reset
-    ADDRESS = "address"  # links go to another one
-    OFFICE_ACCOUNT = "office_account"  # it was taken off, and another one can be tied
-    NAME = "name"  # what is done through it stands under another name
-    CLOSED = "closed"  # the owner is shut out
-    OPENED = "opened"  # whatever opened it before does so again
-    LEFT = "left"  # the owner is said to leave the service, at the moment `until`
-    STAYS = "stays"  # that was taken back
-    DISMISSED = "dismissed"  # the owner's position `group` was ended, or the appointment taken back
+    SLIP = "slip"  # a printed sign-in link was created
+    PASSWORD = "password"  # noqa: S105 - not a secret; someone else set a password
+    SECOND_STEP = "second_step"  # two-factor authentication was reset
+    ADDRESS = "address"  # the email address that receives links was changed
+    OFFICE_ACCOUNT = "office_account"  # the work account was unlinked, so another can be linked
+    NAME = "name"  # the account's actions now appear under another name
+    CLOSED = "closed"  # the owner can no longer sign in
+    OPENED = "opened"  # the account was reopened, and its earlier credentials work again
+    LEFT = "left"  # the owner is recorded as leaving the service at `until`
+    STAYS = "stays"  # the recorded departure was undone
+    DISMISSED = "dismissed"  # the owner's appointment to the position `group` was ended or undone
 
 
 def reaches_who_left(kind: MessageKind, facts: Mapping[str, object]) -> bool:
-    """Tell whether a message goes out to somebody who has left the service: only the one that tells them so."""
+    """Return whether a message is sent even after the recipient has left. Only the departure notice is."""
     return kind is MessageKind.WAY_IN and facts.get("what") == WayIn.LEFT
 
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT})
-"""The kinds that only administrators are told."""
+"""The kinds that are meant only for administrators."""
 
 OF_OFFICE_HOURS: Final = frozenset(
     {
-        MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW,
-        MessageKind.DUE_MOVED, MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED,
-        MessageKind.TAKEN_BACK, MessageKind.OWN_MATTER, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
-        MessageKind.PLAN_COMMENT, MessageKind.PLAN_CUT, MessageKind.DATA_SUBSCRIPTION,
+        MessageKind.DUE_SOON,
+        MessageKind.DUE_TODAY,
+        MessageKind.OVERDUE,
+        MessageKind.OVERDUE_BELOW,
+        MessageKind.DUE_MOVED,
+        MessageKind.LEFT_OUT,
+        MessageKind.PLAN_RESULT,
+        MessageKind.OPINION_ANSWERED,
+        MessageKind.TAKEN_BACK,
+        MessageKind.OWN_MATTER,
+        MessageKind.PLAN_PART,
+        MessageKind.PLAN_OFFER,
+        MessageKind.PLAN_COMMENT,
+        MessageKind.PLAN_CUT,
+        MessageKind.DATA_SUBSCRIPTION,
     }
-)  # fmt: skip
-"""Reminders and events of work: what arises at night or on a day off waits for the next working morning."""
+)
+"""Reminders and work events. At night or on a non-working day, they wait for the next working morning."""
 
 OF_ACCOUNTS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
-"""The kinds that enclose something for their reader: nobody chooses how they are told of these."""
+"""The kinds that contain a confidential link. Notification preferences do not apply to them."""
 
 
 class Audience(StrEnum):
-    """In which part somebody is told; beside these a ladder may name a role (`role:governor`) or a position."""
+    """Who is notified about a task. An escalation policy can also name a role (`role:governor`) or a position."""
 
-    OWNER = "owner"  # who has the task, else all who may take it
-    GROUP = "group"  # all who may take it
-    SUPERIOR = "superior"  # the holders of the position above
-    SECOND_SUPERIOR = "second_superior"  # and of the one above that
+    OWNER = "owner"  # the assignee, or all candidates if the task is unclaimed
+    GROUP = "group"  # all candidates
+    SUPERIOR = "superior"  # the holders of the supervising position
+    SECOND_SUPERIOR = "second_superior"  # the holders of the next supervising position

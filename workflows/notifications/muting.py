@@ -1,4 +1,4 @@
-"""Keeps back what waits to leave: about a plan that its person has muted, or what needs nobody any more."""
+"""Cancels queued deliveries that concern a muted plan or are no longer needed."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from workflows.notifications.states import DeliveryState
 
 MUTED: Final = "muted"
 WITHDRAWN: Final = "withdrawn"
-"""The reasons that stand in the delivery log."""
+"""The reasons that are stored in the delivery log."""
 
 _D: Final = Delivery.__table__.c
 _N: Final = Notification.__table__.c
@@ -23,18 +23,18 @@ _WAITS: Final = (_D.state == str(DeliveryState.WAITING), _D.parcel.is_(None))
 
 
 def keep_back(session: Session, person: str, business_key: str, *, now: dt.datetime) -> int:
-    """Drop what waits for a person about a plan or cycle; it stands in their list as read. Returns how much.
+    """Cancel a person's queued deliveries about a plan or cycle, mark them as read, and return their number.
 
-    What a sender has in hand already, or has tried, leaves.
+    Deliveries that a sender has already leased or attempted are still sent.
     """
-    found = (
+    query = (
         select(_D.id, _N.id, _N.facts)
         .join(Notification, _N.id == _D.notification_id)
         .where(_D.person_id == person, *_WAITS)
     )
     muted = [
         (delivery, message)
-        for delivery, message, facts in session.execute(found)
+        for delivery, message, facts in session.execute(query)
         if json.loads(facts).get("business_key") == business_key
     ]
     if not muted:
@@ -43,22 +43,22 @@ def keep_back(session: Session, person: str, business_key: str, *, now: dt.datet
     return _keep_back(session, messages, _D.id.in_(deliveries), reason=MUTED, now=now)
 
 
-def take_back(session: Session, found: Select[int], *, reason: str, now: dt.datetime) -> None:
-    """Let the messages whose numbers a question finds count as read, and leave no more."""
-    messages = session.scalars(found).all()
+def take_back(session: Session, id_query: Select[int], *, reason: str, now: dt.datetime) -> None:
+    """Mark the notifications whose IDs a query selects as read, and cancel their queued deliveries."""
+    messages = session.scalars(id_query).all()
     if messages:
         _keep_back(session, messages, _D.notification_id.in_(messages), reason=reason, now=now)
 
 
 def withdraw(session: Session, people: Collection[str], key: str, *, now: dt.datetime) -> None:
-    """Take back what is true no more: it does not leave, its facts say `withdrawn`, and its key can be told again."""
-    found = select(_N.id, _N.facts).where(_N.person_id.in_(people), _N.key == key)
-    told = session.execute(found).all()
-    take_back(session, found.with_only_columns(_N.id), reason=WITHDRAWN, now=now)
-    for message, facts in told:
-        marked = json.dumps({**json.loads(facts), "reason": "", WITHDRAWN: True}, ensure_ascii=False)
+    """Withdraw outdated notifications: cancel delivery, set the fact `withdrawn` and free the key for reuse."""
+    query = select(_N.id, _N.facts).where(_N.person_id.in_(people), _N.key == key)
+    notifications = session.execute(query).all()
+    take_back(session, query.with_only_columns(_N.id), reason=WITHDRAWN, now=now)
+    for message, facts in notifications:
+        marked_facts = json.dumps({**json.loads(facts), "reason": "", WITHDRAWN: True}, ensure_ascii=False)
         session.connection().execute(
-            update(Notification).where(_N.id == message).values(key=f"{key}:{WITHDRAWN}:{message}", facts=marked)
+            update(Notification).where(_N.id == message).values(key=f"{key}:{WITHDRAWN}:{message}", facts=marked_facts)
         )
 
 

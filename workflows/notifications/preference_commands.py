@@ -1,4 +1,4 @@
-"""What a person sets for themselves: channels and hours, addresses, and plans that are muted for a while."""
+"""Reads and saves a person's notification preferences, channel addresses and muted plans."""
 
 from __future__ import annotations
 
@@ -38,51 +38,52 @@ class TooManyAddresses(DomainError):
 
 
 def wishes_of(session: Session, person: str) -> Wishes:
-    """Return what a person has chosen, else the usual."""
+    """Return a person's notification preferences, or the defaults."""
     return read_wishes(session.get(Preference, person))
 
 
 def languages_of(session: Session, people: Collection[str]) -> dict[str, str]:
-    """Return the language in which each of some people is written to."""
-    chosen = {row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(people)))}
-    return {person: read_wishes(chosen.get(person)).language for person in people}
+    """Return the notification language of each person."""
+    stored = {row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(people)))}
+    return {person: read_wishes(stored.get(person)).language for person in people}
 
 
 def chosen_language(session: Session, person: str) -> str | None:
-    """Return the language of a person; None while they have set nothing."""
+    """Return a person's language, or None if they have not saved any preferences."""
     return session.scalar(select(Preference.language).where(Preference.person_id == person))
 
 
 def save_language(session: Session, person: str, language: str, *, now: dt.datetime) -> None:
-    """Write the language of a person, and leave all else as they have it."""
-    session.execute(select(Person.id).where(Person.id == person).with_for_update(key_share=True))  # a double click
+    """Save a person's language without changing their other preferences."""
+    # Serialises double clicks.
+    session.execute(select(Person.id).where(Person.id == person).with_for_update(key_share=True))
     save_wishes(session, person, replace(wishes_of(session, person), language=language), now=now)
 
 
-def save_wishes(session: Session, person: str, wishes: Wishes, *, now: dt.datetime) -> None:
-    """Write what a person has chosen; it counts for what they are told from now on."""
+def save_wishes(session: Session, person: str, preferences: Wishes, *, now: dt.datetime) -> None:
+    """Save a person's preferences, which apply to notifications created from now on."""
     row = session.get(Preference, person) or Preference(person_id=person)
-    row.choices = json.dumps({kind: list(channels) for kind, channels in wishes.choices.items()}, sort_keys=True)
-    row.digest = wishes.digest
-    row.new_tasks = str(wishes.new_tasks)
-    row.quiet_from = wishes.quiet.start.isoformat("minutes") if wishes.quiet is not None else None
-    row.quiet_to = wishes.quiet.end.isoformat("minutes") if wishes.quiet is not None else None
-    row.language = wishes.language
+    row.choices = json.dumps({kind: list(channels) for kind, channels in preferences.choices.items()}, sort_keys=True)
+    row.digest = preferences.digest
+    row.new_tasks = str(preferences.new_tasks)
+    row.quiet_from = preferences.quiet.start.isoformat("minutes") if preferences.quiet is not None else None
+    row.quiet_to = preferences.quiet.end.isoformat("minutes") if preferences.quiet is not None else None
+    row.language = preferences.language
     row.changed_at = now
     session.add(row)
     session.flush()
 
 
 def mutes_of(session: Session, person: str, now: dt.datetime) -> Sequence[Mute]:
-    """Return about what a person wants to hear nothing today, the first to end first."""
-    mine = select(Mute).where(Mute.person_id == person, Mute.until >= day_of(now))
-    return session.scalars(mine.order_by(Mute.until, Mute.id).limit(MOST_MUTES)).all()
+    """Return a person's active mutes, ordered by their end date."""
+    query = select(Mute).where(Mute.person_id == person, Mute.until >= day_of(now))
+    return session.scalars(query.order_by(Mute.until, Mute.id).limit(MOST_MUTES)).all()
 
 
 def mute(session: Session, person: str, business_key: str, *, reason: str, until: dt.date, now: dt.datetime) -> None:
-    """Let a person hear nothing about a plan or cycle up to a day; saying it again replaces reason and end.
+    """Mute a plan or cycle for a person until a given day. Muting it again replaces the reason and the end.
 
-    What waits for the morning, or for the end of quiet hours, does not leave any more.
+    Deliveries that are waiting for the morning or for the end of quiet hours are cancelled.
 
     Raises:
         MuteRefused: There is no reason, or the end lies in the past or further away than three months.
@@ -99,7 +100,7 @@ def mute(session: Session, person: str, business_key: str, *, reason: str, until
 
 
 def unmute(session: Session, person: str, business_key: str) -> None:
-    """Let a person hear of a plan or cycle again."""
+    """Resume a person's notifications about a plan or cycle."""
     session.execute(delete(Mute).where(Mute.person_id == person, Mute.business_key == business_key))
 
 
@@ -119,27 +120,27 @@ def add_address(
     secret: str = "",
     name: str = "",
 ) -> Address:
-    """Add an address of a person; one that is known already (by `lookup`) becomes theirs, whoever had it.
+    """Add an address for a person. An existing address with the same `lookup` is replaced, whoever owned it.
 
     Raises:
-        TooManyAddresses: They have ten.
+        TooManyAddresses: The person already has ten addresses.
     """
     if len(addresses_of(session, person)) >= MOST_ADDRESSES:
         raise TooManyAddresses
     session.execute(delete(Address).where(Address.channel == str(channel), Address.lookup == lookup))
-    made = Address(
+    new_address = Address(
         person_id=person, channel=str(channel), lookup=lookup, address=address, secret=secret, name=name, created_at=now
     )
-    session.add(made)
+    session.add(new_address)
     session.flush()
-    return made
+    return new_address
 
 
 def remove_address(session: Session, person: str, address_id: int) -> bool:
-    """Take an address of a person out; tells whether it was one of theirs."""
-    found = session.scalar(select(Address).where(Address.id == address_id, Address.person_id == person))
-    if found is None:
+    """Remove an address if it belongs to the person, and return whether it did."""
+    address = session.scalar(select(Address).where(Address.id == address_id, Address.person_id == person))
+    if address is None:
         return False
-    session.delete(found)
+    session.delete(address)
     session.flush()
     return True

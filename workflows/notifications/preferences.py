@@ -1,4 +1,4 @@
-"""How a person wants to be told: by which channels, when, and about what not for a while."""
+"""A person's notification preferences: channels, timing and muted plans."""
 
 from __future__ import annotations
 
@@ -25,31 +25,32 @@ THAI: Final = "th"
 
 @dataclass(frozen=True, slots=True)
 class Quiet:
-    """Hours of the day, in Thailand, in which nothing leaves; they may reach over midnight."""
+    """The hours, in Thai time, during which nothing is sent. They may span midnight."""
 
     start: dt.time
     end: dt.time
 
     def covers(self, time: dt.time) -> bool:
-        """Tell whether a time of the day is quiet."""
+        """Return whether a time of day is within the quiet hours."""
         if self.start <= self.end:
             return self.start <= time < self.end
         return time >= self.start or time < self.end
 
 
 class NewTasks(StrEnum):
-    """When somebody wants to be told that a task has come to them."""
+    """When a person wants to be notified of new tasks."""
 
-    AT_ONCE = "at_once"  # many at a time are one message
-    MORNING = "morning"  # with the summary
-    LIST = "list"  # they look into the application by themselves
+    AT_ONCE = "at_once"  # tasks that arrive together are sent as one message
+    MORNING = "morning"  # in the morning digest
+    LIST = "list"  # only in the application's notification list
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Wishes:
-    """What a person has chosen; as it stands here, the usual: e-mail, silence at night.
+    """A person's notification preferences. The defaults are email, with quiet hours at night.
 
-    New tasks come at once, for the next one waits until they are done; all that is not urgent in a summary.
+    By default, new tasks are sent immediately because later work waits for them. Other non-urgent messages go into the
+    digest.
     """
 
     choices: Mapping[str, tuple[Channel, ...]] = field(default_factory=lambda: {EVERY_KIND: (Channel.EMAIL,)})
@@ -59,13 +60,13 @@ class Wishes:
     language: str = THAI
 
     def channels(self, kind: MessageKind) -> tuple[Channel, ...]:
-        """Return by which channels the person wants messages of a kind."""
+        """Return the channels that the person has selected for a kind of message."""
         return self.choices.get(str(kind), self.choices.get(EVERY_KIND, ()))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reach:
-    """By which channels a person can be reached today, what they have chosen, and what is muted."""
+    """A person's available channels (`open`), their preferences and their muted plans."""
 
     open: frozenset[Channel]
     wishes: Wishes
@@ -73,47 +74,51 @@ class Reach:
 
 
 NOWHERE: Final = Reach(open=frozenset(), wishes=Wishes(), muted=frozenset())
-"""Somebody of whom the organisation knows nothing: told in the application only."""
+"""The settings for a person who is not in the staff register and is notified only in the application."""
 
 
 def reach_of(
     session: Session, persons: Collection[str], now: dt.datetime, *, left_too: Collection[str] = ()
 ) -> dict[str, Reach]:
-    """Return how these persons can be reached, in one question.
+    """Load the notification settings of these people in one query.
 
-    Unknown ones are missing, and so are those who have left, unless they are among `left_too`.
+    Unknown people are omitted, and so are those who have left, unless they are in `include_departed`.
     """
-    asked = {"persons": sorted(set(persons)), "left_too": list(left_too), "now": now, "today": day_of(now)}
-    found = session.execute(_of_reach(with_left=bool(left_too)), asked)
-    return {row.id: _reach(row) for row in found}
+    parameters = {"persons": sorted(set(persons)), "left_too": list(left_too), "now": now, "today": day_of(now)}
+    rows = session.execute(_of_reach(with_left=bool(left_too)), parameters)
+    return {row.id: _reach(row) for row in rows}
 
 
 def read_wishes(row: Row[Any] | Preference | None) -> Wishes:
-    """Return what stands in a row of preferences; without one, the usual."""
+    """Return the preferences in a database row, or the defaults if there is no row."""
     if row is None or row.choices is None:
         return Wishes()
-    chosen = {
+    channels_by_kind = {
         kind: tuple(channel for channel in OUTWARD if channel in names)
         for kind, names in json.loads(row.choices).items()
     }
     quiet = None
     if row.quiet_from and row.quiet_to:
         quiet = Quiet(dt.time.fromisoformat(row.quiet_from), dt.time.fromisoformat(row.quiet_to))
-    # Who chose before there was this choice gets new tasks with everything else that is not urgent.
-    usual = NewTasks.MORNING if row.digest else NewTasks.AT_ONCE
-    new_tasks = NewTasks(row.new_tasks) if row.new_tasks else usual
-    return Wishes(choices=chosen, digest=row.digest, new_tasks=new_tasks, quiet=quiet, language=row.language)
+    # Rows saved before this setting existed treat new tasks like other non-urgent messages.
+    default_timing = NewTasks.MORNING if row.digest else NewTasks.AT_ONCE
+    new_tasks = NewTasks(row.new_tasks) if row.new_tasks else default_timing
+    return Wishes(choices=channels_by_kind, digest=row.digest, new_tasks=new_tasks, quiet=quiet, language=row.language)
 
 
 _CHOSEN: Final = (
-    Preference.choices, Preference.digest, Preference.new_tasks, Preference.quiet_from, Preference.quiet_to,
+    Preference.choices,
+    Preference.digest,
+    Preference.new_tasks,
+    Preference.quiet_from,
+    Preference.quiet_to,
     Preference.language,
-)  # fmt: skip
+)
 
 
 @cache
 def _of_reach(*, with_left: bool) -> Executable:
-    there = Person.left_at.is_(None) | (Person.left_at > bindparam("now"))
+    in_service = Person.left_at.is_(None) | (Person.left_at > bindparam("now"))
     addresses = select(func.aggregate_strings(Address.channel, ",")).where(Address.person_id == Person.id)
     mutes = select(func.aggregate_strings(Mute.business_key, "\n")).where(
         Mute.person_id == Person.id, Mute.until >= bindparam("today")
@@ -128,7 +133,8 @@ def _of_reach(*, with_left: bool) -> Executable:
         )
         .join(Preference, Preference.person_id == Person.id, isouter=True)
         .where(
-            Person.id.in_(bindparam("persons")), there | Person.id.in_(bindparam("left_too")) if with_left else there
+            Person.id.in_(bindparam("persons")),
+            in_service | Person.id.in_(bindparam("left_too")) if with_left else in_service,
         )
     )
 
@@ -138,4 +144,6 @@ def _reach(row: Row[Any]) -> Reach:
     if row.email:
         names.add(Channel.EMAIL)
     muted = frozenset((row.muted or "").split("\n")) - {""}
-    return Reach(open=frozenset(c for c in OUTWARD if c in names), wishes=read_wishes(row), muted=muted)
+    return Reach(
+        open=frozenset(channel for channel in OUTWARD if channel in names), wishes=read_wishes(row), muted=muted
+    )

@@ -1,6 +1,7 @@
-"""Decides by which channels, and when, a message leaves: urgent ones at once, the others in the morning digest.
+"""Decides when and through which channels a notification is sent.
 
-New tasks come when their person has chosen it, all those of a while together.
+Urgent messages are sent immediately, and others in the morning digest. New tasks follow the recipient's preference, and
+those that arrive close together are sent as one message.
 """
 
 from __future__ import annotations
@@ -16,17 +17,17 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.preferences import NewTasks, Quiet, Reach
 
 GATHERING: Final = dt.timedelta(minutes=2)
-"""How long a digest waits for what is told at the same hour: the ladders speak when the offices open, too."""
+"""How long a digest waits, so that it includes the reminders that are also created when offices open."""
 
 NEW_TASKS_WAIT: Final = dt.timedelta(minutes=5)
-"""How long the first of some new tasks waits for the others: a cycle that opens brings dozens in a minute."""
+"""How long the first new task waits for others, since opening a cycle creates dozens within a minute."""
 
 _MORNING_ENDS: Final = dt.time(12, 0)
 
 
 @dataclass(frozen=True, slots=True)
 class Leaving:
-    """When a message leaves by a channel; a digest goes with the others of its person."""
+    """When a notification is sent through one channel, and whether it is part of the recipient's digest."""
 
     channel: Channel
     at: dt.datetime
@@ -41,28 +42,32 @@ def plan(
     urgent: bool = False,
     named: Sequence[str] = (),
 ) -> list[Leaving]:
-    """Return how a message leaves the application.
+    """Return the deliveries to schedule for a notification.
 
     Args:
-        kind: What is told.
-        reach: How the person can be reached, and wants to be.
-        now: The moment at which it is told.
-        urgent: It does not wait for the morning, only for the end of the person's quiet hours.
-        named: Channels that a rule asks for. Where the person has none of them, their own choice counts.
+        kind: The kind of notification.
+        reach: The recipient's available channels and preferences.
+        now: The time at which the notification is created.
+        urgent: Whether it bypasses the digest and waits only for the end of quiet hours.
+        named: The channels that a rule requires. If the recipient has none of them, their preferences apply.
     """
-    is_new, wanted = kind is MessageKind.NEW_TASK, reach.wishes.new_tasks
-    if is_new and wanted is NewTasks.LIST:
+    is_new_task, new_task_timing = kind is MessageKind.NEW_TASK, reach.wishes.new_tasks
+    if is_new_task and new_task_timing is NewTasks.LIST:
         return []
-    own = [channel for channel in reach.wishes.channels(kind) if channel in reach.open]
-    asked = [channel for channel in OUTWARD if channel in named]
-    channels = ([channel for channel in asked if channel in reach.open] or own) if asked or not named else []
-    digest = (wanted is NewTasks.MORNING if is_new else reach.wishes.digest) and not urgent
-    at = next_morning(now) if digest else after_quiet(now + NEW_TASKS_WAIT if is_new else now, reach.wishes.quiet)
-    return [Leaving(channel, at, digest) for channel in channels]
+    preferred = [channel for channel in reach.wishes.channels(kind) if channel in reach.open]
+    required = [channel for channel in OUTWARD if channel in named]
+    channels = (
+        ([channel for channel in required if channel in reach.open] or preferred) if required or not named else []
+    )
+    digest = (new_task_timing is NewTasks.MORNING if is_new_task else reach.wishes.digest) and not urgent
+    send_at = (
+        next_morning(now) if digest else after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, reach.wishes.quiet)
+    )
+    return [Leaving(channel, send_at, digest) for channel in channels]
 
 
 def next_morning(now: dt.datetime) -> dt.datetime:
-    """Return when the next digest may leave, in UTC; on a day off it waits on, which is seen when it is packed."""
+    """Return the earliest time of the next digest in UTC. Non-working days are checked later, when it is packed."""
     today = day_of(now)
     if now.astimezone(BANGKOK).time() >= _MORNING_ENDS:
         return moment_of(today + dt.timedelta(days=1), OFFICE_OPENS) + GATHERING
@@ -70,7 +75,7 @@ def next_morning(now: dt.datetime) -> dt.datetime:
 
 
 def after_quiet(now: dt.datetime, quiet: Quiet | None) -> dt.datetime:
-    """Return the first moment from now on that is not in somebody's quiet hours, in UTC."""
+    """Return the first moment, starting from `now`, that is outside the quiet hours, in UTC."""
     if quiet is None or not quiet.covers(now.astimezone(BANGKOK).time()):
         return now
     ends = moment_of(day_of(now), quiet.end)

@@ -1,4 +1,4 @@
-"""Tells a person that somebody else has recorded that they leave a position or the service, or that they stay."""
+"""Notifies a person when someone else ends their appointment, or records or undoes their departure."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ if TYPE_CHECKING:
 
 
 def tell_of_service(uow: UnitOfWork, person: Person, *, approver: str, reason: str = "") -> None:
-    """Tell at once until when somebody is in service now. `approver` is empty if the actor needed none."""
+    """Urgently notify a person that their end of service has changed. `approver` is empty if none was needed."""
     until = person.left_at.isoformat() if person.left_at is not None else None
-    what = WayIn.LEFT if until else WayIn.STAYS
-    _tell(uow, person.id, {"what": str(what), "until": until, "reason": reason}, approver=approver)
+    change = WayIn.LEFT if until else WayIn.STAYS
+    _tell(uow, person.id, {"what": str(change), "until": until, "reason": reason}, approver=approver)
 
 
-def tell_of_dismissal(uow: UnitOfWork, holding: Holding, *, approver: str) -> None:
-    """Tell at once that somebody is out of a position, and why."""
-    said = {"what": str(WayIn.DISMISSED), "group": holding.position, "reason": holding.end_reason}
-    _tell(uow, holding.person_id, said, approver=approver)
+def tell_of_dismissal(uow: UnitOfWork, appointment: Holding, *, approver: str) -> None:
+    """Urgently notify a person that their appointment was ended, with the reason."""
+    details = {"what": str(WayIn.DISMISSED), "group": appointment.position, "reason": appointment.end_reason}
+    _tell(uow, appointment.person_id, details, approver=approver)
 
 
 def _tell(uow: UnitOfWork, person: str, said: Mapping[str, object], *, approver: str) -> None:
-    by = uow.actor.id
-    if person == by:
+    actor_id = uow.actor.id
+    if person == actor_id:
         return
-    facts = {**said, "by": by, "approved_by": approver or by, "as": "concerned"}
+    facts = {**said, "by": actor_id, "approved_by": approver or actor_id, "as": "concerned"}
     key = f"service:{uuid.uuid4().hex}"
     notice = Notice(person_id=person, kind=MessageKind.WAY_IN, key=key, facts=facts, urgent=True)
     notify(uow.session, [notice], now=uow.now)

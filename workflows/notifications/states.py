@@ -6,10 +6,10 @@ from enum import StrEnum
 
 
 class DeliveryState(StrEnum):
-    """What became of a message on its way."""
+    """The state of a notification's delivery through one channel."""
 
-    WAITING = "waiting"  # for its moment, or for the next attempt
-    SENT = "sent"  # the other side has taken it
-    DEAD = "dead"  # nobody tries any more, until an administrator does
-    DROPPED = "dropped"  # no longer wanted: the person has left, or closed this channel
-    REPEATED = "repeated"  # a dead letter that was sent once more
+    WAITING = "waiting"  # queued for its first or next attempt
+    SENT = "sent"  # accepted by the receiving service
+    DEAD = "dead"  # abandoned, unless an administrator resends it
+    DROPPED = "dropped"  # cancelled, for example because the recipient has left or removed the channel
+    REPEATED = "repeated"  # abandoned and then resent

@@ -1,6 +1,6 @@
-"""The texts of messages in their versions: the newest counts, each stays, an emptied one is the shipped text again.
+"""Stores all versions of message templates. The newest applies, and an empty one restores the shipped text.
 
-The texts of a single process are files of its version (`web.notifications.messages.template_language`).
+Templates for a single process are files in its version (`web.notifications.messages.template_language`).
 """
 
 from __future__ import annotations
@@ -38,18 +38,18 @@ def lookup_order(name: str) -> list[str]:
 
 
 def newest_wording(session: Session, name: str, language: str) -> Wording | None:
-    """Return the newest version of a text, None where none was written."""
+    """Return the newest version of a template, or None if none has been saved."""
     return session.scalar(_versions(name, language).limit(1))
 
 
 def newest_versions(session: Session) -> dict[tuple[str, str], int]:
-    """Return the number of the newest version of every text that was written, by name and language."""
+    """Return the newest version number of every saved template, by name and language."""
     newest = select(Wording.name, Wording.language, func.max(Wording.version)).group_by(Wording.name, Wording.language)
     return {(name, language): version for name, language, version in session.execute(newest)}
 
 
 def wording_versions(session: Session, name: str, language: str) -> Sequence[Wording]:
-    """Return the versions of a text, the newest first."""
+    """Return the versions of a template, the newest first."""
     return session.scalars(_versions(name, language).limit(_MOST)).all()
 
 
@@ -70,31 +70,33 @@ def save_wording(
     actor: Actor,
     now: dt.datetime,
 ) -> Wording:
-    """Write a new version of a text; empty subject and body are the shipped ones again.
+    """Save a new version of a template. An empty subject and body restore the shipped text.
 
     Args:
-        session: Where.
-        name: A kind of message, or a text that all share.
-        language: Its language.
-        subject: One line.
+        session: The database session.
+        name: A kind of message, or the name of a shared template.
+        language: The language of the template.
+        subject: The subject line.
         body: The text, with names of variables in double braces.
-        reason: Why.
-        after: The version that was seen when it was written, 0 for the shipped one.
-        actor: Who.
-        now: When.
+        reason: The reason for the change.
+        after: The version that the author edited, or 0 for the shipped text.
+        actor: The author.
+        now: The current time.
 
     Raises:
         WordingChanged: There is a newer version than the one that was seen.
     """
     guard(session, actor, "texts")
     newest = newest_wording(session, name, language)
-    present = newest.version if newest is not None else 0
-    if present != after:
-        raise WordingChanged(f"Expected version {after} of {name}, but {present} is the newest.", version=present)
-    made = Wording(
+    current_version = newest.version if newest is not None else 0
+    if current_version != after:
+        raise WordingChanged(
+            f"Expected version {after} of {name}, but {current_version} is the newest.", version=current_version
+        )
+    wording = Wording(
         name=name,
         language=language,
-        version=present + 1,
+        version=current_version + 1,
         subject=subject,
         body=body,
         saved_at=now,
@@ -102,6 +104,6 @@ def save_wording(
         capacity=actor.capacity,
         reason=reason,
     )
-    session.add(made)
+    session.add(wording)
     session.flush()
-    return made
+    return wording

@@ -1,4 +1,4 @@
-"""Which channels an installation offers: those that its operator has set up."""
+"""Determines the channels that the operator has configured for this installation."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ _READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Setti
 
 
 def offered(settings: Settings) -> tuple[Channel, ...]:
-    """Return the channels that leave the application and are set up here."""
+    """Return the external channels that are configured."""
     return tuple(channel for channel, (is_ready, _make) in _READY.items() if is_ready(settings))
 
 
 def transports_of(settings: Settings) -> dict[Channel, Transport]:
-    """Return what brings messages out by these channels."""
+    """Return a transport for each configured channel."""
     return {channel: _READY[channel][1](settings) for channel in offered(settings)}

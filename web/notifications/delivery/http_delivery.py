@@ -1,4 +1,4 @@
-"""Asks the addresses to which letters go over HTTP, one after the other, and says what became of all of them."""
+"""Sends a message over HTTP to each address of a recipient, and combines the results."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from workflows.notifications.preference_commands import MOST_ADDRESSES
 log = logging.getLogger("web.notifications.http_delivery")
 
 LONGEST: Final = dt.timedelta(seconds=WHOLE_PATIENCE * MOST_ADDRESSES)
-"""What it may take to hand one letter to all addresses of a person."""
+"""The longest time that sending one message to all of a person's addresses can take."""
 
 
 class Asker:
-    """Asks for a few letters; a host that could not be reached for one is not waited for again with the next."""
+    """Sends the requests for a batch of messages. A host that was unreachable once is skipped for the rest."""
 
     def __init__(self, allowed: Collection[str]) -> None:
         self._allowed = allowed
@@ -30,7 +30,7 @@ class Asker:
         """Send a request.
 
         Raises:
-            Refused: There is no answer.
+            Refused: The URL is forbidden, or the server did not respond.
         """
         host = urlsplit(url).netloc
         if host in self._away:
@@ -47,38 +47,38 @@ class Asker:
 
 
 def tell_each(
-    targets: Sequence[Target], tell: Callable[[Target], None], *, one_is_enough: bool = False
+    targets: Sequence[Target], send: Callable[[Target], None], *, one_is_enough: bool = False
 ) -> Sequence[Target]:
-    """Tell every address of a person, whatever became of the one before; return those that no longer exist.
+    """Send to every address of a person, even after a failure, and return the addresses that no longer exist.
 
     Raises:
-        Refused: Nobody has it, or somebody may take it later; it names who has it.
+        Refused: No address accepted the message, or one may accept it on a retry. The error lists those that did.
     """
-    taken: list[Target] = []
+    delivered: list[Target] = []
     gone: list[Target] = []
-    troubles: list[Refused] = []
+    failures: list[Refused] = []
     for target in targets:
         try:
-            tell(target)
+            send(target)
         except Refused as error:
             gone += error.gone
-            troubles.append(error)
+            failures.append(error)
             log.warning("address_not_reached", extra={"address": target.id, "reason": error.code})
         else:
-            taken.append(target)
-    for_now = [trouble for trouble in troubles if not trouble.final]
-    if not troubles or (taken and (one_is_enough or not for_now)):
+            delivered.append(target)
+    temporary = [failure for failure in failures if not failure.final]
+    if not failures or (delivered and (one_is_enough or not temporary)):
         return gone
-    worst = (for_now or troubles)[0]
-    reached = not for_now or any(trouble.reached for trouble in for_now)
-    raise Refused(worst.code, final=not for_now, reached=reached, gone=gone, taken=taken) from worst
+    reported = (temporary or failures)[0]
+    reached = not temporary or any(failure.reached for failure in temporary)
+    raise Refused(reported.code, final=not temporary, reached=reached, gone=gone, taken=delivered) from reported
 
 
 def expect_taken(answer: Answer, target: Target) -> None:
-    """Read the answer of an address.
+    """Check that an HTTP response accepts the message.
 
     Raises:
-        Refused: It does not say that it has the letter.
+        Refused: The status is not 2xx.
     """
     status = answer.status
     if HTTPStatus.OK <= status < HTTPStatus.MULTIPLE_CHOICES:

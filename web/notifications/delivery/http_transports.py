@@ -35,14 +35,14 @@ def new_webhook_secret() -> str:
 
 
 def sign(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
-    """Return the signature of a webhook (standardwebhooks.com, version 1), which nobody else can make, or use later."""
+    """Return a webhook signature (standardwebhooks.com, version 1), which protects against forgery and replay."""
     key = base64.b64decode(secret.removeprefix(_SIGNED_PREFIX))
     signed = hmac.new(key, f"{message_id}.{timestamp}.".encode() + body, hashlib.sha256)
     return f"v1,{base64.b64encode(signed.digest()).decode()}"
 
 
 class Webhook:
-    """Letters as signed JSON to addresses that their persons have named."""
+    """Sends messages as signed JSON to the URLs that the recipients have registered."""
 
     longest = LONGEST
 
@@ -53,9 +53,9 @@ class Webhook:
 
     @contextmanager
     def open(self) -> Iterator[Deliver]:
-        """Each letter has a line of its own."""
-        ask = Asker(self._allowed)
-        yield lambda letter, targets: tell_each(targets, partial(self._tell, ask, letter))
+        """Start a batch. Each message uses its own connection."""
+        client = Asker(self._allowed)
+        yield lambda rendered, targets: tell_each(targets, partial(self._tell, client, rendered))
 
     def _tell(self, ask: Asker, letter: Letter, target: Target) -> None:
         body = json.dumps(as_data(letter), ensure_ascii=False, separators=(",", ":")).encode()
@@ -75,7 +75,7 @@ class Webhook:
 
 
 class Line:
-    """Letters as texts of an official LINE account."""
+    """Sends messages as texts from an official LINE account."""
 
     longest = LONGEST
 
@@ -90,7 +90,7 @@ class Line:
             self._is_quota_exhausted = False
             with suppress(LineError):  # the first message will show what is wrong
                 self._is_quota_exhausted = self._api.quota().is_exhausted
-        yield lambda letter, targets: tell_each(targets, partial(self._tell, letter))
+        yield lambda rendered, targets: tell_each(targets, partial(self._tell, rendered))
 
     def _tell(self, letter: Letter, target: Target) -> None:
         if self._is_quota_exhausted:
@@ -107,7 +107,7 @@ class Line:
 
 
 def as_data(letter: Letter) -> dict[str, Any]:
-    """Return a letter for programs; what it says is what the person reads, and the facts behind it."""
+    """Return the JSON payload of a message, with both the recipient's text and the underlying facts."""
     return {
         "type": "digest" if letter.parcel.digest else f"message.{letter.parcel.messages[0].kind}",
         "subject": letter.subject,
@@ -131,8 +131,8 @@ def as_data(letter: Letter) -> dict[str, Any]:
     }
 
 
-def _line_text(letter: Letter) -> str:
+def _line_text(rendered: Letter) -> str:
     """Return the subject, as many details as fit, and the complete link."""
-    subject, url = truncate(letter.subject, LONGEST_TEXT // 2), in_external_browser(letter.url)
-    details = letter.details(LONGEST_TEXT - utf16_length(f"{subject}\n\n{url}"))
+    subject, url = truncate(rendered.subject, LONGEST_TEXT // 2), in_external_browser(rendered.url)
+    details = rendered.details(LONGEST_TEXT - utf16_length(f"{subject}\n\n{url}"))
     return "\n".join(filter(None, [subject, details, url]))

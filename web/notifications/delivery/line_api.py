@@ -97,7 +97,7 @@ class LineApi:
         status, result = response.status, response.json_object()
         if HTTPStatus.OK <= status < HTTPStatus.MULTIPLE_CHOICES:
             return result
-        # Only the text tells the monthly limit from the rate limit.
+        # Only the message text distinguishes the monthly limit from the rate limit.
         if status == HTTPStatus.TOO_MANY_REQUESTS and "monthly limit" in str(result.get("message")).lower():
             raise LineError(QUOTA_EXHAUSTED, status)
         reason = "redirected" if status < HTTPStatus.BAD_REQUEST else _REASONS.get(status, "message_refused")

@@ -1,4 +1,4 @@
-"""The one small interface behind which every channel leaves, and mail as the first of them."""
+"""The interface that every delivery channel implements, and its implementation for email."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from workflows.notifications.channels import Channel
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """Where a channel finds a person; `secret` is what both sides know."""
+    """A recipient's address on a channel. `secret` is shared with the receiving side."""
 
     address: str
     secret: str = ""
-    id: int = 0  # of the person's entry, 0 for what stands in the organisation
+    id: int = 0  # The ID of the stored address, or 0 for the email address in the staff register.
 
 
 class Refused(Exception):
@@ -38,17 +38,17 @@ class Refused(Exception):
         taken: Sequence[Target] = (),
     ) -> None:
         self.code, self.final = code, final
-        self.answer = answer  # the numbers that a mail server said
-        self.reached = reached  # else nobody was asked, and it counts as no attempt
+        self.answer = answer  # The status codes from a mail server.
+        self.reached = reached  # If false, no server was reached and no attempt is counted.
         self.gone = tuple(gone)  # addresses that no longer exist
-        self.taken = tuple(taken)  # those of several that have it
+        self.taken = tuple(taken)  # addresses that accepted the message
         super().__init__(code)
 
 
 class Unreachable(Exception):
     """Expected the channel to work, but nobody can be reached by it at present; `args[0]` is the code of why.
 
-    `over_letter` says that it happened over a letter, which may have arrived, or be the cause.
+    `over_letter` means that the failure occurred while sending a message, which may have arrived or caused it.
     """
 
     def __init__(self, code: str, *, over_letter: bool = False, answer: str = "") -> None:
@@ -57,28 +57,28 @@ class Unreachable(Exception):
 
 
 Deliver = Callable[[Letter, Sequence[Target]], Sequence[Target]]
-"""Hands over a letter; when it returns, the other side has taken it. Returns addresses that no longer exist.
+"""Sends a message and returns once it has been accepted. The result lists addresses that no longer exist.
 
 Raises Refused or Unreachable.
 """
 
 
 class Transport(Protocol):
-    """A channel that leaves the application; `longest` is what handing over one letter may take."""
+    """An external delivery channel. `longest` is the maximum time that sending one message can take."""
 
     longest: dt.timedelta
 
     def open(self) -> AbstractContextManager[Deliver]:
-        """Open a line for a few letters.
+        """Open a connection for a batch of messages.
 
         Raises:
-            Unreachable: There is none at present.
+            Unreachable: The channel is currently unavailable.
         """
         ...
 
 
 class Mail:
-    """Letters by SMTP, several over one line."""
+    """Sends emails by SMTP, several over one connection."""
 
     longest = LONGEST_HAND_IN
 
@@ -88,13 +88,13 @@ class Mail:
 
     @contextmanager
     def open(self) -> Iterator[Deliver]:
-        """Open a line to the mail server."""
+        """Open a connection to the mail server."""
         try:
-            with connected(self._server) as line:
+            with connected(self._server) as connection:
 
                 def deliver(letter: Letter, targets: Sequence[Target]) -> Sequence[Target]:
                     try:
-                        line.hand_in(self._written(letter, targets))
+                        connection.hand_in(self._written(letter, targets))
                     except MailRefused as error:
                         raise Refused(error.code, final=error.final, answer=error.answer) from error
                     except MailUnavailable as error:
@@ -105,27 +105,27 @@ class Mail:
         except MailUnavailable as error:
             raise Unreachable(error.reason, over_letter=error.over_letter, answer=error.answer) from error
 
-    def _written(self, letter: Letter, targets: Sequence[Target]) -> EmailMessage:
+    def _written(self, rendered: Letter, targets: Sequence[Target]) -> EmailMessage:
         return write(
             sender=self._sender,
             name=SENDER,
             receivers=[target.address for target in targets],
-            subject=letter.subject,
-            text=letter.text,
-            html=letter.html,
-            message_id=f"saanphaen.{letter.parcel.key.hex}",
-            headers=_headers(letter),
+            subject=rendered.subject,
+            text=rendered.text,
+            html=rendered.html,
+            message_id=f"saanphaen.{rendered.parcel.key.hex}",
+            headers=_headers(rendered),
         )
 
 
 SENDER: Final = "สานแผน Saanphaen"
 SEALED_FOR: Final = {Channel.WEBHOOK: "webhook", Channel.PUSH: "push"}
-"""For what the secret of an address is sealed."""
+"""The purpose under which the secret of an address is encrypted, by channel."""
 
 
-def _headers(letter: Letter) -> dict[str, str]:
-    """Say to programs what this is: nobody's holiday answers it, and where the person can end or change it."""
+def _headers(rendered: Letter) -> dict[str, str]:
+    """Return the headers that suppress out-of-office replies and link to the recipient's settings."""
     headers = {"Auto-Submitted": "auto-generated", "X-Auto-Response-Suppress": "All"}
-    if letter.settings_url:
-        headers["List-Unsubscribe"] = f"<{letter.settings_url}>"
+    if rendered.settings_url:
+        headers["List-Unsubscribe"] = f"<{rendered.settings_url}>"
     return headers

@@ -1,4 +1,4 @@
-"""Web push: letters as short notices of browsers (RFC 8030, 8291, 8292), encrypted for each."""
+"""Delivers messages as browser notifications through web push (RFC 8030, 8291, 8292)."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from web.notifications.messages.email_rendering import Letter
 from workflows.notifications.channels import Channel
 
 LONGEST_TEXT: Final = 500
-_LONGEST_TITLE: Final = 300  # both fit into the four kilobytes that a push service takes
+_LONGEST_TITLE: Final = 300  # Title and text together fit the 4 kB limit of push services.
 Sign = Callable[[dict[str, object]], dict[str, str]]
-_LIVES: Final = 24 * 60 * 60  # seconds that a push service keeps it for a browser that is off
+_LIVES: Final = 24 * 60 * 60  # How long a push service keeps a message for an offline browser.
 
-_REASONS: Final[Mapping[int, str]] = {  # what push services say of the sender, not of the browser
+_REASONS: Final[Mapping[int, str]] = {  # These statuses concern the sender, not the browser.
     HTTPStatus.BAD_REQUEST: "push_refused",
     HTTPStatus.UNAUTHORIZED: "push_refused",
     HTTPStatus.FORBIDDEN: "push_refused",
@@ -43,7 +43,7 @@ class PushNotInstalled(PushNotReady):
 
 
 class Push:
-    """Letters as short notices of the person's browsers (RFC 8030, 8291, 8292), encrypted for each."""
+    """Sends a short notification to each of a person's browsers, encrypted separately for each."""
 
     longest = LONGEST
 
@@ -56,13 +56,15 @@ class Push:
 
     @contextmanager
     def open(self) -> Iterator[Deliver]:
-        """Each letter has a line of its own."""
+        """Start a batch. Each message uses its own connection."""
         try:
             sign = signer(self._key_file or Path())
         except PushNotReady as error:
             raise Unreachable("push_not_ready") from error
-        ask = Asker(self._allowed)
-        yield lambda letter, targets: tell_each(targets, partial(self._tell, ask, sign, letter), one_is_enough=True)
+        client = Asker(self._allowed)
+        yield lambda rendered, targets: tell_each(
+            targets, partial(self._tell, client, sign, rendered), one_is_enough=True
+        )
 
     def _tell(self, ask: Asker, sign: Sign, letter: Letter, target: Target) -> None:
         from pywebpush import WebPusher, WebPushException
@@ -89,19 +91,19 @@ class Push:
             "Content-Encoding": "aes128gcm",
             "Content-Type": "application/octet-stream",
             "TTL": str(_LIVES),
-            "Topic": letter.parcel.key.hex,  # a second one takes the place of the first
+            "Topic": letter.parcel.key.hex,  # A repeated message replaces the first.
             "Urgency": "low" if letter.parcel.digest else "high",
         }
-        answer = ask(target.address, content["body"], headers)
-        if answer.status == HTTPStatus.NOT_FOUND:  # so say some push services of a browser that has ended it
+        response = ask(target.address, content["body"], headers)
+        if response.status == HTTPStatus.NOT_FOUND:  # Some push services report an ended subscription as 404.
             raise Refused("gone", final=True, gone=[target])
-        if answer.status in _REASONS:
-            raise Refused(_REASONS[answer.status])
-        expect_taken(answer, target)
+        if response.status in _REASONS:
+            raise Refused(_REASONS[response.status])
+        expect_taken(response, target)
 
 
 def signer(key: Path) -> Sign:
-    """Return what signs claims with the key in a file (RFC 8292).
+    """Return a function that signs claims with the key in a file (RFC 8292).
 
     Raises:
         PushNotInstalled: The extra `push` is not installed.
@@ -121,10 +123,10 @@ def signer(key: Path) -> Sign:
 
 
 def public_key(path: Path | None) -> str:
-    """Return the public half of the key of web push, as browsers want it; nothing where it cannot be read."""
+    """Return the public web push key in the format that browsers expect, or "" if it cannot be read."""
     try:
         return _public_key(path) if path is not None else ""
-    except (OSError, ValueError, TypeError):  # the doctor says what is wrong with it
+    except (OSError, ValueError, TypeError):  # `saanphaen doctor` reports the problem.
         return ""
 
 

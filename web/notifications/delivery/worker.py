@@ -1,4 +1,7 @@
-"""Brings messages to their people: after each beat of a worker, outside of transactions, each channel in a thread."""
+"""Delivers notifications after each worker poll, outside transactions and with one thread for each channel.
+
+The unit of delivery is a parcel, which holds the notifications that are sent as one message.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +77,7 @@ class Courier(Runner):
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
-        """Begin to deliver what is due, by every channel that is not at it already."""
+        """Start delivering due messages on every channel that is not already busy."""
         with self._engine.reading() as read:
             moments = {channel: earliest(read.session, channel) for channel in OUTWARD}
         for channel in [channel for channel, moment in moments.items() if moment is not None and moment <= now]:
@@ -85,62 +88,63 @@ class Courier(Runner):
                 self._start(partial(self.deliver, channel), channel=channel)
 
     def deliver(self, channel: Channel) -> int:
-        """Deliver all that is due by a channel; returns how many parcels arrived."""
-        arrived = 0
+        """Deliver everything that is due on a channel, and return the number of parcels sent."""
+        sent_count = 0
         while not self._stopping.is_set() and (parcels := self._take(channel)):
-            done = self._deliver(self._transports[channel], parcels)
-            arrived += done
-            if not done and self._failures[channel]:
+            batch_count = self._deliver(self._transports[channel], parcels)
+            sent_count += batch_count
+            if not batch_count and self._failures[channel]:
                 break
-        return arrived
+        return sent_count
 
     def _take(self, channel: Channel) -> list[Parcel]:
         with self._engine.unit_of_work() as uow:
             return take(uow.session, channel, now=uow.now)
 
     def _deliver(self, transport: Transport, parcels: Sequence[Parcel]) -> int:
-        """Hand over a few letters over one line; what was not even tried is given back."""
+        """Send a batch over one connection, and release the parcels that were not attempted."""
         channel = parcels[0].channel
         ready = self._ready(parcels)
-        in_hand: Parcel | None = None
+        current: Parcel | None = None
         waiting: list[Parcel] = []
-        arrived = 0
+        sent_count = 0
         try:
-            with transport.open() if ready else nullcontext() as hand_over:
-                while ready and hand_over is not None and not self._stopping.is_set():
-                    parcel, letter, targets = ready.pop(0)
-                    in_hand = self._hold(parcel, transport.longest)
-                    if in_hand is not None:
-                        arrived += self._hand_over(hand_over, in_hand, letter, targets)
-                    in_hand = None
+            with transport.open() if ready else nullcontext() as send:
+                while ready and send is not None and not self._stopping.is_set():
+                    parcel, rendered, targets = ready.pop(0)
+                    current = self._hold(parcel, transport.longest)
+                    if current is not None:
+                        sent_count += self._hand_over(send, current, rendered, targets)
+                    current = None
             self._failures[channel] = 0
-            trouble, pause = "", dt.timedelta()
+            failure_code, pause = "", dt.timedelta()
         except Unreachable as error:
             self._failures[channel] += 1
-            trouble, pause = trouble_of(str(error), error.answer), self._pause(channel)
-            if in_hand is not None and error.over_letter:
+            failure_code, pause = trouble_of(str(error), error.answer), self._pause(channel)
+            if current is not None and error.over_letter:
                 with self._engine.unit_of_work() as uow:
-                    put_off(uow.session, in_hand, trouble, now=uow.now)
-            elif in_hand is not None:
-                waiting.append(in_hand)
+                    put_off(uow.session, current, failure_code, now=uow.now)
+            elif current is not None:
+                waiting.append(current)
             log.warning("channel_unreachable", extra={"channel": channel, "reason": str(error), "answer": error.answer})
         except DatabaseUnavailable:
             raise
-        except Exception as error:  # whatever it is, it is told beside the letter, and keeps no other waiting for long
+        # Any other error is recorded on this parcel, so that it does not block the rest.
+        except Exception as error:
             self._failures[channel] += 1
-            trouble, pause = "not_sent", self._pause(channel)
-            if in_hand is not None:
+            failure_code, pause = "not_sent", self._pause(channel)
+            if current is not None:
                 with self._engine.unit_of_work() as uow:
-                    put_off(uow.session, in_hand, trouble, now=uow.now)
+                    put_off(uow.session, current, failure_code, now=uow.now)
             log.exception("letter_not_sent", extra={"channel": channel}, exc_info=error)
-        waiting += [parcel for parcel, _letter, _targets in ready]
+        waiting += [parcel for parcel, _rendered, _targets in ready]
         if waiting:
             with self._engine.unit_of_work() as uow:
-                give_back(uow.session, waiting, at=uow.now + pause, trouble=trouble)
-        return arrived
+                give_back(uow.session, waiting, at=uow.now + pause, trouble=failure_code)
+        return sent_count
 
     def _hold(self, parcel: Parcel, longest: dt.timedelta) -> Parcel | None:
-        """Keep a parcel for as long as handing it over may take: nobody else shall send it meanwhile."""
+        """Extend the lease if sending could outlast it, so that no other worker sends the parcel meanwhile."""
         now = self._engine.clock.now()
         if parcel.until - now > longest:
             return parcel
@@ -148,10 +152,10 @@ class Courier(Runner):
             return hold(uow.session, parcel, until=uow.now + longest + _LEASE_MARGIN)
 
     def _ready(self, parcels: Sequence[Parcel]) -> list[tuple[Parcel, Letter, Sequence[Target]]]:
-        """Write the letters; what nobody can get, or nobody can write, ends here."""
+        """Render the parcels. Undeliverable ones are closed, and rendering failures are recorded for a retry."""
         ready: list[tuple[Parcel, Letter, Sequence[Target]]] = []
         ended: list[tuple[Parcel, str]] = []
-        unwritten: list[tuple[Parcel, str]] = []
+        failed: list[tuple[Parcel, str]] = []
         with self._pages(), self._engine.reading() as read:
             for parcel in parcels:
                 targets = _targets(read.session, parcel, read.now)
@@ -159,29 +163,29 @@ class Courier(Runner):
                     ended.append((parcel, "link_over" if targets else "no_address"))
                     continue
                 try:
-                    write = write_account_letter if parcel.enclosed else write_letter
-                    ready.append((parcel, write(read, parcel), targets))
+                    render = write_account_letter if parcel.enclosed else write_letter
+                    ready.append((parcel, render(read, parcel), targets))
                 except SealBroken:
-                    unwritten.append((parcel, "other_key"))
-                except Exception as error:  # one that cannot be written keeps no other waiting
+                    failed.append((parcel, "other_key"))
+                except Exception as error:  # One rendering failure must not block the other parcels.
                     log.exception("letter_not_written", extra={"parcel": parcel.id}, exc_info=error)
-                    unwritten.append((parcel, "not_written"))
-        if ended or unwritten:
+                    failed.append((parcel, "not_written"))
+        if ended or failed:
             with self._engine.unit_of_work() as uow:
                 for parcel, reason in ended:
-                    if parcel.taken_by:  # the address that did not take it is no longer there, the others have it
+                    if parcel.taken_by:  # The failing address was removed, and the others have the message.
                         sent(uow.session, parcel, now=uow.now)
                     else:
                         drop(uow.session, parcel, reason)
-                for parcel, trouble in unwritten:
-                    put_off(uow.session, parcel, trouble, now=uow.now)
+                for parcel, failure_code in failed:
+                    put_off(uow.session, parcel, failure_code, now=uow.now)
         return ready
 
-    def _hand_over(self, hand_over: Deliver, parcel: Parcel, letter: Letter, targets: Sequence[Target]) -> bool:
+    def _hand_over(self, send: Deliver, parcel: Parcel, rendered: Letter, targets: Sequence[Target]) -> bool:
         try:
-            gone = hand_over(letter, targets)
+            gone = send(rendered, targets)
         except Refused as error:
-            trouble = trouble_of(error.code, error.answer)
+            failure_code = trouble_of(error.code, error.answer)
             with self._engine.unit_of_work() as uow:
                 if error.taken:
                     note_taken(uow.session, parcel, [target.id for target in error.taken])
@@ -189,7 +193,7 @@ class Courier(Runner):
                 if is_dead:
                     reroute(uow.session, parcel, self._transports.keys(), now=uow.now)
                 elif error.reached:
-                    is_dead = put_off(uow.session, parcel, trouble, now=uow.now, final=error.final)
+                    is_dead = put_off(uow.session, parcel, failure_code, now=uow.now, final=error.final)
                 else:
                     wait(uow.session, parcel, error.code, now=uow.now)
                 _forget(uow.session, error.gone)
@@ -204,16 +208,16 @@ class Courier(Runner):
                 },
             )
             return False
-        self._note_sent(parcel, letter, gone)
+        self._note_sent(parcel, rendered, gone)
         log.info("delivered", extra={"channel": parcel.channel, "parcel": parcel.id, "count": len(parcel.messages)})
         return True
 
-    def _note_sent(self, parcel: Parcel, letter: Letter, gone: Sequence[Target]) -> None:
-        """Write down that a letter has arrived, as soon as the database answers: else it would be sent again."""
+    def _note_sent(self, parcel: Parcel, rendered: Letter, gone: Sequence[Target]) -> None:
+        """Record a successful delivery, retrying until the database responds so that it is not sent again."""
         while True:
             try:
                 with self._engine.unit_of_work() as uow:
-                    sent(uow.session, parcel, now=uow.now, texts=letter.version)
+                    sent(uow.session, parcel, now=uow.now, texts=rendered.version)
                     _forget(uow.session, gone)
             except DatabaseUnavailable:
                 if self._stopping.wait(_FOR_THE_DATABASE):
@@ -225,7 +229,7 @@ class Courier(Runner):
         return _CHANNEL_BACKOFF.after(self._failures[channel])
 
     def _pages(self) -> AbstractContextManager[object]:
-        """Return a request of the application whose words the letters have; made when the first one is written."""
+        """Return a Flask request context for rendering messages. The application is created on first use."""
         with self._making:
             if self._app is None:
                 self._app = self._make_app()
@@ -233,25 +237,25 @@ class Courier(Runner):
 
 
 def _forget(session: Session, gone: Sequence[Target]) -> None:
-    """Take out addresses that no longer exist."""
+    """Delete addresses that no longer exist."""
     if gone:
         session.execute(delete(Address).where(Address.id.in_([target.id for target in gone])))
 
 
 def _is_over(parcel: Parcel, now: dt.datetime) -> bool:
-    """Tell whether what a letter encloses has ended while nobody took it."""
+    """Return whether the confidential link in a parcel expired before it could be sent."""
     until = parcel.messages[-1].facts.get("until") if parcel.enclosed else None
     return isinstance(until, str) and dt.datetime.fromisoformat(until) <= now
 
 
 def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[Target]:
-    """Return where a channel finds its person now; nowhere, where they have left or closed it."""
+    """Return the recipient's current addresses, or none if they have left or removed the channel."""
     person = session.get(Person, parcel.person)
-    says_so = all(reaches_who_left(one.kind, one.facts) for one in parcel.messages)
-    if person is None or (person.left_at is not None and person.left_at <= now and not says_so):
+    is_departure_notice = all(reaches_who_left(message.kind, message.facts) for message in parcel.messages)
+    if person is None or (person.left_at is not None and person.left_at <= now and not is_departure_notice):
         return []
     if parcel.channel is Channel.EMAIL:
         return [Target(person.email)] if person.email else []
-    entries = select(Address).where(Address.person_id == parcel.person, Address.channel == str(parcel.channel))
-    found = session.scalars(entries.order_by(Address.id))
-    return [Target(entry.address, entry.secret, entry.id) for entry in found if entry.id not in parcel.taken_by]
+    query = select(Address).where(Address.person_id == parcel.person, Address.channel == str(parcel.channel))
+    addresses = session.scalars(query.order_by(Address.id))
+    return [Target(entry.address, entry.secret, entry.id) for entry in addresses if entry.id not in parcel.taken_by]

@@ -1,4 +1,4 @@
-"""Writes letters that enclose a link to the reader's own account: an invitation, a link for a new password."""
+"""Renders emails with a link to the recipient's own account: invitations and password resets."""
 
 from __future__ import annotations
 
@@ -34,10 +34,10 @@ WHY: Final[Mapping[MessageKind, LazyString]] = {
 
 
 def write_account_letter(read: Reading, parcel: Parcel) -> Letter:
-    """Return a letter with its link in the words of its reader.
+    """Decrypt the link and render the email in the recipient's language.
 
     Raises:
-        SealBroken: The secret key of this process is not the one of the process that wrote the link.
+        SealBroken: This process has a different secret key from the one that encrypted the link.
     """
     url = present_sealer().unseal(parcel.enclosed, purpose=purpose_of(parcel.person))
     with force_locale(parcel.language):
@@ -47,14 +47,14 @@ def write_account_letter(read: Reading, parcel: Parcel) -> Letter:
 
 
 def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) -> Letter:
-    """Return a letter in the words of a text; the name stands in the subject, because offices share addresses.
+    """Render an account email from a template. The subject names the recipient, since offices share addresses.
 
-    It names who sends it and whom to ask, so that its reader can make sure that it is no fraud.
+    The email names its sender and a contact, so that the recipient can check that it is genuine.
     """
     (message,) = parcel.messages
     until = weekday_date(dt.datetime.fromisoformat(str(message.facts["until"])))
     account = str(message.facts["account"])
-    ways = WaysIn(
+    sign_in_methods = WaysIn(
         composition().settings.sign_in_providers,
         may_use_password=bool(message.facts.get("may_use_password", True)),
         has_password=bool(message.facts.get("has_password", message.kind is MessageKind.NEW_PASSWORD)),
@@ -66,15 +66,17 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         "why": str(WHY[message.kind]),
         "date": long_date(read.now),
         "sentence": _first_day(read, parcel.person),
-        "way_in": ways.to_begin() if message.kind is MessageKind.INVITATION else ways.to_get_a_password(),
+        "way_in": sign_in_methods.to_begin()
+        if message.kind is MessageKind.INVITATION
+        else sign_in_methods.to_get_a_password(),
     }
-    known = [
+    details = [
         (_("Sent by"), _sender(read, str(message.facts.get("by") or ""))),
         (_("Questions"), composition().settings.help_contact),
-        *ways.later(account),
+        *sign_in_methods.later(account),
         (_("Link valid until"), until),
     ]
-    facts = [(name, value) for name, value in known if value]
+    facts = [(name, value) for name, value in details if value]
     parts, subject = list(parts_of(text.body, values)), fill(text.subject, values)
     html = render_template(
         "notifications/letter.html",
@@ -82,7 +84,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         parts=parts,
         items=[{"facts": facts}],
         url=url,
-        button=ways.button if message.kind is MessageKind.INVITATION else _("Set your password"),
+        button=sign_in_methods.button if message.kind is MessageKind.INVITATION else _("Set your password"),
         language=parcel.language,
     )
     plain = _plain(parts, {"facts": "\n".join(f"{name}: {value}" for name, value in facts), "link": url})
@@ -101,19 +103,19 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
 
 
 def _first_day(read: Reading, person: str) -> str:
-    """Say from when on there is work for the reader."""
-    coming = coming_of(read, person, current_user.capacities)
-    if coming is None:
+    """Return the sentence that says when the recipient's work starts."""
+    upcoming = coming_of(read, person, current_user.capacities)
+    if upcoming is None:
         return str(_("You can start right away."))
-    day, position = weekday_date(coming.start), coming.title
+    day, position = weekday_date(upcoming.start), upcoming.title
     return str(_("Your work there starts on %(day)s, as %(position)s.", day=day, position=position))
 
 
 def _sender(read: Reading, person: str) -> str:
-    """Return who sends a letter, with the office: that of another position says more than that of administrator."""
+    """Return the sender's name and position, preferring a more informative position to that of administrator."""
     name = directory().names_of(read.session, [person]).get(person, "") if person else ""
-    held = directory().capacities_of(read.session, person, read.now) if name else ()
-    titles = [each.title for each in sorted(held, key=lambda each: administers(each.groups))]
+    capacities = directory().capacities_of(read.session, person, read.now) if name else ()
+    titles = [capacity.title for capacity in sorted(capacities, key=lambda capacity: administers(capacity.groups))]
     return " · ".join([name, *titles[:1]])
 
 

@@ -1,4 +1,4 @@
-"""Messages which say that others can act in somebody's name: by an order, or through the account. They name people."""
+"""Adds people's names to messages, and words the messages about acting orders and account changes."""
 
 from __future__ import annotations
 
@@ -47,28 +47,44 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     ),
 }
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
-_TYPED_NAMES: Final = frozenset({
-    *IN_ONES_NAME, *OF_PROCESSES, MessageKind.DRAFT_COMMENT, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
-    MessageKind.PLAN_CUT, MessageKind.PLAN_COMMENT, MessageKind.DATA_SUBSCRIPTION,
-})  # fmt: skip
+_TYPED_NAMES: Final = frozenset(
+    {
+        *IN_ONES_NAME,
+        *OF_PROCESSES,
+        MessageKind.DRAFT_COMMENT,
+        MessageKind.PLAN_PART,
+        MessageKind.PLAN_OFFER,
+        MessageKind.PLAN_CUT,
+        MessageKind.PLAN_COMMENT,
+        MessageKind.DATA_SUBSCRIPTION,
+    }
+)
 """Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
 
 
 def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
-    """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
-    messages = _after_skips(read, [_with_skip(read, _with_substitute(read, one)) for one in messages])
-    messages = [_with_translations(_as_read(read, _with_provenance(read, one))) for one in messages]
-    facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
-    if not facts:
+    """Add the names that the messages' texts need. Only IDs are stored, so that a person can be anonymised."""
+    messages = _after_skips(read, [_with_skip(read, _with_substitute(read, message)) for message in messages])
+    messages = [_with_translations(_as_read(read, _with_provenance(read, message))) for message in messages]
+    all_facts = [message.facts for message in messages if message.kind in IN_ONES_NAME]
+    if not all_facts:
         return list(messages)
-    names = directory().names_of(read.session, {str(one[key]) for one in facts for key in _PEOPLE if one.get(key)})
-    titles = directory().group_titles(read.session, {str(one["group"]) for one in facts if one.get("group")})
+    names = directory().names_of(
+        read.session,
+        {str(message_facts[key]) for message_facts in all_facts for key in _PEOPLE if message_facts.get(key)},
+    )
+    titles = directory().group_titles(
+        read.session, {str(message_facts["group"]) for message_facts in all_facts if message_facts.get("group")}
+    )
 
-    def named(told: Mapping[str, object]) -> Mapping[str, object]:
-        people = {f"{key}_name": names.get(str(told.get(key)), "") for key in _PEOPLE}
-        return {**told, **people, "title": titles.get(str(told.get("group")), "")}
+    def add_names(message_facts: Mapping[str, object]) -> Mapping[str, object]:
+        people = {f"{key}_name": names.get(str(message_facts.get(key)), "") for key in _PEOPLE}
+        return {**message_facts, **people, "title": titles.get(str(message_facts.get("group")), "")}
 
-    return [replace(one, facts=named(one.facts)) if one.kind in IN_ONES_NAME else one for one in messages]
+    return [
+        replace(message, facts=add_names(message.facts)) if message.kind in IN_ONES_NAME else message
+        for message in messages
+    ]
 
 
 def _with_translations(message: Message) -> Message:
@@ -80,14 +96,14 @@ def _with_translations(message: Message) -> Message:
 
 
 def _as_read(read: Reading, message: Message) -> Message:
-    """Return a message with its reason veiled, where it has come to a position that is a partner of the plan."""
+    """Mask the reason in a message if the recipient's position is a partner of the plan."""
     key, position, reason = (str(message.facts.get(name) or "") for name in ("business_key", "group", "reason"))
-    veil = veil_for(read, key, position) if reason and position else None
-    return replace(message, facts={**message.facts, "reason": veil.over(reason)}) if veil else message
+    mask = veil_for(read, key, position) if reason and position else None
+    return replace(message, facts={**message.facts, "reason": mask.over(reason)}) if mask else message
 
 
 def _with_substitute(read: Reading, message: Message) -> Message:
-    """Return a result with who decided it for another, and by which order."""
+    """Add the name and capacity of a substitute who decided under an acting order."""
     capacity, person = message.facts.get("capacity"), str(message.facts.get("by"))
     if message.kind is not MessageKind.PLAN_RESULT or not capacity:
         return message
@@ -101,20 +117,20 @@ def _with_substitute(read: Reading, message: Message) -> Message:
 
 
 def _with_provenance(read: Reading, message: Message) -> Message:
-    """Return a result with the paper that it was recorded from."""
+    """Add a description of the paper record from which a result was entered."""
     if message.kind is not MessageKind.PLAN_RESULT or not (paper_id := number(message.facts, "paper")):
         return message
     return replace(message, facts={**message.facts, "provenance": staff_provenance(read, paper_id)})
 
 
 def _with_skip(read: Reading, message: Message) -> Message:
-    """Return a message about a decision that was left out with who has skipped it."""
+    """Add the people who skipped a decision to a message about it."""
     facts = message.facts
     if message.kind is MessageKind.LEFT_OUT and "asked_by" in facts:
         people = tuple(dict.fromkeys([text(facts, "asked_by"), text(facts, "approved_by")]))
     elif message.kind is MessageKind.PLAN_RESULT and (decision := number(facts, "decision")):
-        instead = instead_of_one(read.session, decision)
-        people = instead.people if instead is not None else ()
+        skip = instead_of_one(read.session, decision)
+        people = skip.people if skip is not None else ()
     else:
         return message
     skipped = skipped_words(read, people, message.created_at) if people else ""
@@ -122,66 +138,72 @@ def _with_skip(read: Reading, message: Message) -> Message:
 
 
 def _after_skips(read: Reading, messages: Sequence[Message]) -> list[Message]:
-    """Return new tasks whose reason is that of a skip with which step was skipped, and by whom."""
-    caused = [one for one in messages if one.kind is MessageKind.NEW_TASK and one.facts.get("reason")]
-    keys = {text(one.facts, "business_key") for one in caused}
-    skips = left_out_under(read.session, keys | {key.partition("/")[0] for key in keys}) if caused else ()
+    """Add the skipped step, and who skipped it, to the new tasks that a skip caused."""
+    with_reason = [
+        message for message in messages if message.kind is MessageKind.NEW_TASK and message.facts.get("reason")
+    ]
+    keys = {text(message.facts, "business_key") for message in with_reason}
+    skips = left_out_under(read.session, keys | {key.partition("/")[0] for key in keys}) if with_reason else ()
 
-    def told(message: Message) -> Message:
+    def add_skipped_step(message: Message) -> Message:
         cause = (message.facts.get("by"), message.facts.get("reason"))
-        own = [one for one in skips if (one.people[-1], one.reason) == cause and one.at <= message.created_at]
-        if not own or message not in caused:
+        matching_skips = [
+            skip for skip in skips if (skip.people[-1], skip.reason) == cause and skip.at <= message.created_at
+        ]
+        if not matching_skips or message not in with_reason:
             return message
-        skipped = f"{translated(own[-1].name)}: {skipped_words(read, own[-1].people, own[-1].at)}"
+        skipped = f"{translated(matching_skips[-1].name)}: {skipped_words(read, matching_skips[-1].people, matching_skips[-1].at)}"
         return replace(message, facts={**message.facts, "after_skip": skipped})
 
-    return [told(one) for one in messages]
+    return [add_skipped_step(message) for message in messages]
 
 
 def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
-    """Say who acts in a position, how, from when to when, and by whose order."""
+    """Describe who acts in a position, in which capacity, for which period and under which order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
     if "absence" in facts and start is not None and end is not None:
-        who = str(facts.get("person_name") or "–")
+        substitute = str(facts.get("person_name") or "–")
         if "away" in facts:
-            return gap_words(str(facts.get("away_name") or "–"), who, end)
+            return gap_words(str(facts.get("away_name") or "–"), substitute, end)
         if facts["lost"]:
-            return uncovered_words(who, end)
+            return uncovered_words(substitute, end)
         return str(
             _(
                 "%(who)s is your substitute again, as you originally entered: %(time)s.",
-                who=who,
+                who=substitute,
                 time=period(start, end),
             )
         )
     title = str(facts.get("title") or facts.get("away_name") or "")
     kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
-    how = acting_title(kind, title, language=language())
+    capacity = acting_title(kind, title, language=language())
     time = "–" if start is None else _("never in force") if start == end else period(start, end)
-    said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
+    sentences = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=capacity, time=time)]
     if facts.get("own"):
-        said = [_("You are a substitute: %(how)s, %(time)s.", how=how, time=time)]
+        sentences = [_("You are a substitute: %(how)s, %(time)s.", how=capacity, time=time)]
     if facts.get("ended") and end is not None:
-        ended = _("You are no longer a substitute from %(when)s: %(how)s.", when=date_time(end), how=how)
-        said = [_("Your assignment as a substitute was cancelled: %(how)s.", how=how) if start == end else ended]
+        ended = _("You are no longer a substitute from %(when)s: %(how)s.", when=date_time(end), how=capacity)
+        sentences = [
+            _("Your assignment as a substitute was cancelled: %(how)s.", how=capacity) if start == end else ended
+        ]
     if "lost" in facts:
-        said.insert(0, _("An acting order's end date has changed to match the acting person's term."))
+        sentences.insert(0, _("An acting order's end date has changed to match the acting person's term."))
     if facts.get("name"):
-        said.append(_("By order %(number)s.", number=canonical(str(facts["name"]))))
+        sentences.append(_("By order %(number)s.", number=canonical(str(facts["name"]))))
     if facts.get("by_name"):
-        said.append(_("entered by %(who)s", who=facts["by_name"]))
-    return " ".join(said)
+        sentences.append(_("entered by %(who)s", who=facts["by_name"]))
+    return " ".join(sentences)
 
 
 def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
-    """Say who has done what with the reader's account, and who has approved it."""
-    who = facts.get("by_name") or _("The operator of the system")
-    said = [str(_WAYS[str(facts["what"])]) % {"who": who, "position": facts.get("title")}]
+    """Describe a change to the recipient's account, with who made it and who approved it."""
+    author = facts.get("by_name") or _("The operator of the system")
+    sentences = [str(_WAYS[str(facts["what"])]) % {"who": author, "position": facts.get("title")}]
     if facts.get("until"):
-        last = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
-        said.append(_("Last day in service: %(date)s", date=long_date(last)))
+        last_day = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
+        sentences.append(_("Last day in service: %(date)s", date=long_date(last_day)))
     if facts.get("reason"):
-        said.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
+        sentences.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
     if facts.get("approved_by") != facts.get("by"):
-        said.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
-    return " ".join([*said, _("If you did not ask for this, tell your superior or an auditor immediately.")])
+        sentences.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
+    return " ".join([*sentences, _("If you did not ask for this, tell your superior or an auditor immediately.")])

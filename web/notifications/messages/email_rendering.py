@@ -35,12 +35,12 @@ from workflows.organization.approvals.notices import NOT_INDEPENDENT
 from workflows.organization.custom_cases import read_key
 
 LONGEST_LIST: Final = 100
-"""So many lines a letter has; of what follows it says how much there is."""
+"""The maximum number of lines in an email's list. Further items are only counted."""
 
 
 @dataclass(frozen=True, slots=True)
 class Item:
-    """One message of a letter: in words, what it is about, where it leads, and its facts as pairs for reading."""
+    """One notification in an email, with its text (`said`), its link and its facts as labelled pairs."""
 
     message: Message
     said: Said
@@ -50,75 +50,77 @@ class Item:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """Items that say the same, word for word, in one line with their number; or how many do not stand in the list."""
+    """A line of an email's list, which represents identical items or counts the omitted ones."""
 
     text: str
     note: str = ""
     about: str = ""
     url: str = ""
-    count: int = 1  # of the items for which it stands
+    count: int = 1  # The number of items that the line represents.
 
 
 def lines_of(items: Sequence[Item]) -> list[Line]:
-    """Return the items of a letter as its list has them."""
-    same: dict[tuple[str, ...], list[Item]] = {}
+    """Return the list lines for some items, merging identical ones."""
+    items_by_text: dict[tuple[str, ...], list[Item]] = {}
     for item in items:
-        same.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
-    groups = list(same.values())
+        items_by_text.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
+    groups = list(items_by_text.values())
     lines = [
         Line(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
         for first, count in ((group[0], len(group)) for group in groups[:LONGEST_LIST])
     ]
-    if left := sum(len(group) for group in groups[LONGEST_LIST:]):
-        lines.append(Line(ngettext("and %(num)d more item", "and %(num)d more items", left), count=left))
+    if omitted_count := sum(len(group) for group in groups[LONGEST_LIST:]):
+        lines.append(
+            Line(ngettext("and %(num)d more item", "and %(num)d more items", omitted_count), count=omitted_count)
+        )
     return lines
 
 
 def write_plain(lines: Sequence[Line]) -> Iterator[str]:
-    """Yield the lines of a list for letters without markup."""
+    """Yield the lines of a list as plain text."""
     for line in lines:
         yield "\n  ".join(filter(None, (f"• {line.text}", line.note, line.about, line.url)))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Letter:
-    """A parcel in words."""
+    """A parcel of notifications, rendered as one message for email or another channel."""
 
     parcel: Parcel
     subject: str
     text: str
     html: str
-    url: str  # empty where the installation does not know its own address
+    url: str  # Empty if the installation's URL is not configured.
     settings_url: str
     parts: Sequence[Part]
     items: Sequence[Item]
-    version: str  # of the text
+    version: str  # The version of the template.
     facts: Sequence[tuple[str, str]] = ()  # the rows of the `facts` block
-    lines: Sequence[Line] = ()  # the items as a list; none where the letter is about one thing
-    and_more: str = "+{count}"  # these two in its reader's language, for what has no room
+    lines: Sequence[Line] = ()  # The items as a list. Empty for a single message.
+    and_more: str = "+{count}"  # This and `read_on` are the translated endings for truncated text.
     read_on: str = ""
 
-    def details(self, room: int) -> str:
-        """Return what stands below the subject in a channel of so many UTF-16 units, noting what is left out."""
+    def details(self, limit: int) -> str:
+        """Return the text below the subject within `limit` UTF-16 units, with a note if anything is omitted."""
         if self.lines:
-            told = list(write_plain([replace(line, url="") for line in self.lines]))
+            texts = list(write_plain([replace(line, url="") for line in self.lines]))
         else:
             parts = (part for item in self.items for part in (item.said.note, item.said.text))
-            told = [part.removeprefix(self.subject).strip() for part in parts if part not in self.subject]
-        if utf16_length(text := "\n".join(told)) <= room:
+            texts = [part.removeprefix(self.subject).strip() for part in parts if part not in self.subject]
+        if utf16_length(text := "\n".join(texts)) <= limit:
             return text
-        end = self.read_on
-        for shown in range(len(self.lines) - 1, 0, -1):
-            end = self.and_more.format(count=sum(line.count for line in self.lines[shown:]))
-            if utf16_length(text := "\n".join(told[:shown])) + utf16_length(end) < room:
+        ending = self.read_on
+        for shown_count in range(len(self.lines) - 1, 0, -1):
+            ending = self.and_more.format(count=sum(line.count for line in self.lines[shown_count:]))
+            if utf16_length(text := "\n".join(texts[:shown_count])) + utf16_length(ending) < limit:
                 break
-        return f"{truncate(text, room - utf16_length(end) - 1)}\n{end}"
+        return f"{truncate(text, limit - utf16_length(ending) - 1)}\n{ending}"
 
 
 def write_letter(read: Reading, parcel: Parcel) -> Letter:
-    """Return a parcel in the words of its reader, who sees in it what they see in the application.
+    """Render a parcel in the recipient's language, showing only what they can see in the application.
 
-    It wants a request that was made up for it, and signs the reader in there.
+    This needs a dedicated request context, because it signs the recipient in.
     """
     with force_locale(parcel.language):
         login_user(reader_of(read, parcel))
@@ -131,19 +133,20 @@ def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str,
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
     subjects = subjects or composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
-    newest = {act_of(one): one for one in with_names(read, parcel.messages)}  # a new task may stand on two rungs
-    items = [_item(one, subjects.get(str(one.facts.get("business_key"))), today) for one in newest.values()]
-    shape = _texts(parcel)[-1]
+    # A task may match two levels.
+    newest = {act_of(message): message for message in with_names(read, parcel.messages)}
+    items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
+    layout = _texts(parcel)[-1]
     values = _values(read, parcel, items, subjects)
-    if shape == NEW_TASKS:
-        about = (subjects.get(str(one.facts.get("business_key"))) for one in parcel.messages)
-        units = {subject.unit if subject is not None else "" for subject in about}
+    if layout == NEW_TASKS:
+        task_subjects = (subjects.get(str(message.facts.get("business_key"))) for message in parcel.messages)
+        units = {subject.unit if subject is not None else "" for subject in task_subjects}
         values["sentence"] = name_new_tasks(parcel.messages, units.pop() if len(units) == 1 else "")
-    url = _leads_to(shape, items)
-    lines = [] if shape == MESSAGE else lines_of(items)
+    url = _leads_to(layout, items)
+    lines = [] if layout == MESSAGE else lines_of(items)
     settings_url = _address("notification_settings.show")
-    brief = {**values, "sentence": items[0].said.brief or values["sentence"]} if shape == MESSAGE else values
-    parts, subject = list(parts_of(text.body, values)), fill(text.subject, brief)
+    subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
+    parts, subject = list(parts_of(text.body, values)), fill(text.subject, subject_values)
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -172,27 +175,27 @@ def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str,
 
 
 def _texts(parcel: Parcel) -> list[str]:
-    """Return the names of the texts that a letter may have, the most particular first; the last one is its shape.
+    """Return the candidate templates for a parcel, the most specific first. The last determines the layout.
 
-    A summary in which there is nothing but new tasks says so, and one new task is named in the subject.
+    A digest with only new tasks uses the new tasks template, and a single new task is named in the subject.
     """
     kinds = {message.kind for message in parcel.messages}
     if kinds == {MessageKind.NEW_TASK}:
-        is_one = len({act_of(message) for message in parcel.messages}) == 1
-        return [str(MessageKind.NEW_TASK), MESSAGE] if is_one else [NEW_TASKS]
+        is_single_task = len({act_of(message) for message in parcel.messages}) == 1
+        return [str(MessageKind.NEW_TASK), MESSAGE] if is_single_task else [NEW_TASKS]
     return [DIGEST] if parcel.digest else [str(parcel.messages[0].kind), MESSAGE]
 
 
-def _leads_to(shape: str, items: Sequence[Item]) -> str:
-    if shape == DIGEST:
+def _leads_to(layout: str, items: Sequence[Item]) -> str:
+    if layout == DIGEST:
         return _address("notifications.index")
-    return items[0].url if shape == MESSAGE else _address("notifications.follow", message_id=items[0].said.id, all=1)
+    return items[0].url if layout == MESSAGE else _address("notifications.follow", message_id=items[0].said.id, all=1)
 
 
 def _version(read: Reading, messages: Sequence[Message]) -> int | None:
-    """Return the version of the process whose words a letter has: the earliest by which its tasks run.
+    """Return the process version whose templates apply, which is the oldest among the messages' tasks.
 
-    A summary about several processes has the text for all.
+    A digest about several processes gets None and uses the general template.
     """
     if len({message.facts.get("process_id") for message in messages}) > 1:
         return None
@@ -208,28 +211,33 @@ def _version_of(read: Reading, task: str) -> int | None:
 
 
 def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
-    """Return the person as they would stand before the page of the first message."""
+    """Return the recipient as a signed-in user, in the capacity to which the first message is addressed."""
     capacities = tuple(directory().capacities_of(read.session, parcel.person, read.now))
     group = parcel.messages[0].facts.get("group")
-    present = next((held for held in capacities if group in held.groups), capacities[0] if capacities else None)
+    active_capacity = next(
+        (capacity for capacity in capacities if group in capacity.groups), capacities[0] if capacities else None
+    )
     name = directory().names_of(read.session, [parcel.person]).get(parcel.person, "")
-    return SignedIn("", 0, 0, parcel.person, "", name, capacities, present)
+    return SignedIn("", 0, 0, parcel.person, "", name, capacities, active_capacity)
 
 
 def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
-    said = say(message, subject, today=today)
+    description = say(message, subject, today=today)
     name = None if message.kind in IN_ONES_NAME or "confirmation" in message.facts else message.facts.get("name")
     label = _("Message from the office") if "part" in message.facts else _("Reason")
     pairs = (
         (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
-        (_("About") if read_key(str(message.facts.get("business_key"))) else _("Plan"), said.about),
+        (_("About") if read_key(str(message.facts.get("business_key"))) else _("Plan"), description.about),
         (_("Unit"), subject.unit if subject is not None else ""),
         (_("Due"), due_of(message.facts)),
         (_("Step that was skipped"), str(message.facts.get("after_skip") or "")),
         (label, reason_of(message.facts) if message.kind in WITH_A_REASON else ""),
     )
     return Item(
-        message, said, _address("notifications.follow", message_id=message.id), [pair for pair in pairs if pair[1]]
+        message,
+        description,
+        _address("notifications.follow", message_id=message.id),
+        [pair for pair in pairs if pair[1]],
     )
 
 
@@ -250,7 +258,7 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
 
 
 def _why(read: Reading, message: Message) -> str:
-    """Say why this person is told, so that nobody wonders."""
+    """Return the sentence that explains why the recipient is getting this message."""
     by_kind = {
         MessageKind.PROPOSAL_WAITS: _(
             "You are receiving this because a second administrator has to approve changes of processes."
@@ -287,8 +295,10 @@ def _why(read: Reading, message: Message) -> str:
         return str(_("You are receiving this because this lets you act for somebody else."))
     if message.kind in by_kind:
         return str(by_kind[message.kind])
-    by = str(message.facts.get("by") or "")
-    if message.facts.get("how") == Arrival.HANDED_OVER and (name := directory().names_of(read.session, [by]).get(by)):
+    actor_id = str(message.facts.get("by") or "")
+    if message.facts.get("how") == Arrival.HANDED_OVER and (
+        name := directory().names_of(read.session, [actor_id]).get(actor_id)
+    ):
         return str(_("You are receiving this because %(name)s has reassigned this task to you.", name=name))
     group = message.facts.get("group")
     title = directory().group_title(read.session, group) if isinstance(group, str) and group else ""
@@ -308,13 +318,13 @@ def _address(endpoint: str, **values: Any) -> str:
 
 
 def _plain(parts: Sequence[Part], items: Sequence[Item], lines: Sequence[Line], url: str, settings_url: str) -> str:
-    open_words, settings_words = _("Open"), _("Your notification settings")
+    open_label, settings_label = _("Open"), _("Your notification settings")
     blocks = {
         "facts": "\n".join(f"{name}: {value}" for name, value in items[0].facts),
         "messages": "\n\n".join(write_plain(lines or lines_of(items))),
-        "link": f"{open_words}: {url}" if url else "",
+        "link": f"{open_label}: {url}" if url else "",
     }
     text = [part.words or blocks[part.block] for part in parts]
     if settings_url:
-        text.append(f"-- \n{settings_words}: {settings_url}")
+        text.append(f"-- \n{settings_label}: {settings_url}")
     return "\n\n".join(filter(None, text)) + "\n"

@@ -1,4 +1,4 @@
-"""Events in words: opinions have their answers, drafts their comments, tasks have gone from their reader."""
+"""The texts of notifications about opinions, comments, plan parts, offers, datasets and removed tasks."""
 
 from __future__ import annotations
 
@@ -43,13 +43,13 @@ def say_answered(facts: Mapping[str, object], unit: str) -> str:
     """Return how the opinions of the reader's office were answered."""
     if facts.get("withdrawn"):
         return str(_("%(unit)s has withdrawn its answers to your opinions, and will answer again.", unit=unit))
-    counted = mapping(facts.get("answers"))
-    answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
+    counts = mapping(facts.get("answers"))
+    answers = ", ".join(f"{label} {counts[code]}" for code, label in labels.DISPOSITIONS.items() if code in counts)
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
 
 
 def say_unread(facts: Mapping[str, object], _unit: str) -> str:
-    """Return how many opinions wait for the reader, and none of their words."""
+    """Describe how many opinions need the recipient's attention, without quoting any of them."""
     if lost := number(facts, "lost"):
         return str(
             _(
@@ -65,18 +65,20 @@ def say_unread(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def say_comment(facts: Mapping[str, object], _unit: str) -> str:
-    """Return a comment at a step of a draft, or its answer."""
-    said = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
+    """Describe a comment on a step of a process draft, or its answer."""
+    placeholders = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
     if facts.get("result") == "answered":
-        return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **said))
-    return str(_("A comment at “%(step)s” of “%(draft)s” is waiting for an answer: %(note)s", **said))
+        return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **placeholders))
+    return str(_("A comment at “%(step)s” of “%(draft)s” is waiting for an answer: %(note)s", **placeholders))
 
 
 def say_part(facts: Mapping[str, object], _unit: str) -> str:
-    """Return who has handed in a part of a plan, or that the reader's office has it no longer."""
+    """Describe who submitted a part of a plan, or that the part was recalled from the recipient's office."""
     office = text(facts, "office")
-    if left := number(facts, "left"):
-        return str(_("%(office)s has returned %(count)s opinion topics unanswered.", office=office, count=left))
+    if unanswered_count := number(facts, "left"):
+        return str(
+            _("%(office)s has returned %(count)s opinion topics unanswered.", office=office, count=unanswered_count)
+        )
     if facts.get("round"):
         return str(_("%(office)s has answered the opinions that it was given.", office=office))
     if office:
@@ -87,7 +89,7 @@ def say_part(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def say_cut(facts: Mapping[str, object], _unit: str) -> str:
-    """Return of which projects of the reader's office somebody else has lowered the money."""
+    """Describe a budget cut that someone else made to projects of the recipient's office."""
     if (count := number(facts, "count") or 1) > 1:
         return str(
             _("The budget of %(count)s projects of your office was cut. See its project list for details.", count=count)
@@ -105,35 +107,43 @@ def say_subscription(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def say_offer(facts: Mapping[str, object], _unit: str) -> str:
-    """Return what a province has offered or withdrawn, or what its cluster has made of an offer."""
-    said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}
+    """Describe a province's new or withdrawn offer, or the cluster's answer to it."""
+    placeholders = {
+        "province": area_name(text(facts, "province")),
+        "name": text(facts, "name"),
+        "into": text(facts, "into"),
+    }
     if (count := number(facts, "count") or 1) > 1:
-        return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
-    told = str(_BARE if facts.get("bare") else _OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
+        return str(_("The province %(name)s offers %(count)s projects.", name=placeholders["province"], count=count))
+    sentence = (
+        str(_BARE if facts.get("bare") else _OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % placeholders
+    )
     if origin := text(facts, "into_from"):
-        told += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
-    return told
+        sentence += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
+    return sentence
 
 
 def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
-    """Return a comment on an object of a plan, or how it was settled."""
-    said = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
+    """Describe a comment on an object in a plan, or how it was resolved."""
+    placeholders = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
     if facts.get("result") == "answered":
-        return str(_("Your comment on “%(part)s” is resolved with this answer: %(note)s", **said))
+        return str(_("Your comment on “%(part)s” is resolved with this answer: %(note)s", **placeholders))
     if facts.get("result"):
-        return str(_("Your comment on “%(part)s” is resolved: “%(note)s”", **said))
-    return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **said))
+        return str(_("Your comment on “%(part)s” is resolved: “%(note)s”", **placeholders))
+    return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **placeholders))
 
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
-    """Return which tasks are the reader's no longer, and what has become of them."""
-    task, more = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
-    if more:
-        task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
+    """Describe which tasks were removed from the recipient, and how."""
+    task, other_count = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
+    if other_count:
+        task = ngettext(
+            "%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", other_count, task=task
+        )
     if text(facts, "reason") == WHY_UNITED:
         return str(
             _("%(task)s has become part of one task for the meeting; all its plans are still pending.", task=task)
         )
-    if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # whoever withdraws one task says why
+    if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # A manual withdrawal has a reason.
         return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
     return str(_LOST[text(facts, "how")]) % {"task": task}

@@ -1,4 +1,4 @@
-"""New tasks in words: one with its province and date, many as one line."""
+"""The texts for new tasks. A single task has its unit and due date, and several are summarised in one line."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from workflows.notifications.kinds import Arrival
 from workflows.notifications.messages import Message
 
 LONGEST_REASON: Final = 160
-"""Of a reason so much stands in a list, with a sign that it goes on; the letter has all of it."""
+"""Lists truncate a reason to this length with an ellipsis. The email contains the full reason."""
 
 MOST_NAMES: Final = 2
 
@@ -33,57 +33,57 @@ _COME: Final[Mapping[str, LazyString]] = {
 
 
 def name_new_task(facts: Mapping[str, object], unit: str) -> str:
-    """Return how a task has come, which it is and whose, as short as a subject has to be."""
-    words = _COME.get(str(facts.get("how")), _COME[Arrival.OPENED]) % {"task": str(facts.get("name") or "")}
-    return f"{words} – {unit}" if unit else words
+    """Return a subject line with how the task arrived, its name and its unit."""
+    headline = _COME.get(str(facts.get("how")), _COME[Arrival.OPENED]) % {"task": str(facts.get("name") or "")}
+    return f"{headline} – {unit}" if unit else headline
 
 
 def say_new_task(message: Message, unit: str) -> str:
-    """Return the same with the date until which it is to be done."""
-    facts, words = message.facts, name_new_task(message.facts, unit)
+    """Return the headline of a new task followed by its due date."""
+    facts, headline = message.facts, name_new_task(message.facts, unit)
     due = facts.get("due")
     if isinstance(due, str):
         moment = dt.datetime.fromisoformat(due)
-        said = {"task": words, "date": due_day(moment)}
-        is_over = moment < message.created_at
-        if is_over:
-            return str(_("%(task)s, was due on %(date)s, before it opened", **said))
-        return str(_("%(task)s, due on %(date)s", **said))
-    return words
+        placeholders = {"task": headline, "date": due_day(moment)}
+        was_overdue = moment < message.created_at
+        if was_overdue:
+            return str(_("%(task)s, was due on %(date)s, before it opened", **placeholders))
+        return str(_("%(task)s, due on %(date)s", **placeholders))
+    return headline
 
 
 def say_reason(facts: Mapping[str, object]) -> str:
-    """Return why a task has come, in one line; empty where nobody gave a reason."""
+    """Return the reason for a message in one line, or "" if none was given."""
     reason = in_short(reason_of(facts))
-    said = _("Reason: %(reason)s", reason=reason) if reason else ""
-    if reason and "part" in facts:  # handing a part in needs no reason
-        said = ": ".join((_("Message from the office"), reason))
-    return " · ".join(filter(None, (str(facts.get("after_skip") or ""), said)))
+    note = _("Reason: %(reason)s", reason=reason) if reason else ""
+    if reason and "part" in facts:  # The text sent with a submitted part is a message, not a reason.
+        note = ": ".join((_("Message from the office"), reason))
+    return " · ".join(filter(None, (str(facts.get("after_skip") or ""), note)))
 
 
-def in_short(written: str) -> str:
-    """Return what somebody wrote as one line of a list."""
-    return truncate(" ".join(written.split()), LONGEST_REASON)
+def in_short(text: str) -> str:
+    """Shorten a user's text to one line for a list."""
+    return truncate(" ".join(text.split()), LONGEST_REASON)
 
 
 def name_new_tasks(messages: Sequence[Message], unit: str = "") -> str:
-    """Return how many tasks have come, what there is to do, and whose they are where all are of one unit."""
+    """Return the number and names of several new tasks, followed by their unit if they share one."""
     oldest_first = sorted(messages, key=lambda message: message.id)
     tasks = {message.facts.get("task_id"): str(message.facts.get("name") or "") for message in oldest_first}
-    alike = Counter(tasks.values())
-    names = [with_number(name, count) if len(alike) > 1 else name for name, count in alike.items()]
-    said = ", ".join(names[:MOST_NAMES])
+    counts_by_name = Counter(tasks.values())
+    names = [with_number(name, count) if len(counts_by_name) > 1 else name for name, count in counts_by_name.items()]
+    task_list = ", ".join(names[:MOST_NAMES])
     if len(names) > MOST_NAMES:
-        said = str(_("%(tasks)s and others", tasks=said))
-    words = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", len(tasks), tasks=said))
-    return f"{words} – {unit}" if unit else words
+        task_list = str(_("%(tasks)s and others", tasks=task_list))
+    headline = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", len(tasks), tasks=task_list))
+    return f"{headline} – {unit}" if unit else headline
 
 
 def with_number(text: str, count: int) -> str:
-    """Return what is said of several tasks alike, with their number."""
+    """Append the number of tasks to a text if there is more than one."""
     return text if count == 1 else ngettext("%(text)s (%(num)d task)", "%(text)s (%(num)d tasks)", count, text=text)
 
 
 def reason_of(facts: Mapping[str, object]) -> str:
-    """Return the reason that somebody gave for handing a task over, or for sending it back."""
+    """Return the reason that was given for reassigning or returning a task."""
     return str(facts.get("reason") or "").strip()

@@ -1,4 +1,4 @@
-"""Results in words: what was decided on a plan, why, and what follows for the reader."""
+"""The texts for decisions on plans: the result, its reason and the recipient's next step."""
 
 from __future__ import annotations
 
@@ -59,16 +59,16 @@ _OF_SEVERAL: dict[str, LazyString] = {
 
 
 def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
-    """Return the result alone, short enough for the subject of a letter; `who` has decided in the place of the body."""
+    """Return the result as an email subject. `substitute` names a person who decided on the body's behalf."""
     body, outcome = text(facts, "body"), text(facts, "outcome")
     if results := rows(facts.get("results")):
-        told = ngettext(
+        sentence = ngettext(
             "%(body)s has decided on %(num)d provincial plan in your cluster.",
             "%(body)s has decided on %(num)d provincial plans in your cluster.",
             len(results),
             body=who or labels.label(labels.BODIES, body),
         )
-        return str(told) if who else labels.closed_up(told, body)
+        return str(sentence) if who else labels.closed_up(sentence, body)
     if text(facts, "check") or text(facts, "signed"):
         return _name_step(facts, unit, who)
     if not body:
@@ -80,64 +80,66 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
                 unit=unit,
             )
         )
-    said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
-    said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
+    placeholders = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
+    placeholders["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
     if outcome == Outcome.SKIPPED:
-        said["outcome"] = text(facts, "skipped_by") or said["outcome"]
-        return str(_("The plan of %(unit)s continues without the decision of %(body)s: %(outcome)s.", **said))
+        placeholders["outcome"] = text(facts, "skipped_by") or placeholders["outcome"]
+        return str(_("The plan of %(unit)s continues without the decision of %(body)s: %(outcome)s.", **placeholders))
     if outcome == Outcome.RECALLED:
-        told = _("%(body)s has withdrawn its result on the plan of %(unit)s.", **said)
+        sentence = _("%(body)s has withdrawn its result on the plan of %(unit)s.", **placeholders)
     elif facts.get("corrected"):
-        told = _("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said)
+        sentence = _("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **placeholders)
     else:
-        told = _("Decision by %(body)s on the plan of %(unit)s: “%(outcome)s”.", **said)
-    return str(told) if who else labels.closed_up(told, body)
+        sentence = _("Decision by %(body)s on the plan of %(unit)s: “%(outcome)s”.", **placeholders)
+    return str(sentence) if who else labels.closed_up(sentence, body)
 
 
-def _name_step(facts: Mapping[str, object], unit: str, who: str) -> str:
-    """Return the result of a task of which no decision is kept: an added step, or what was signed for the reader."""
+def _name_step(facts: Mapping[str, object], unit: str, substitute: str) -> str:
+    """Describe a result that is not stored as a decision: an added step, or a task done for the recipient."""
     outcome = text(facts, "outcome")
-    word = labels.word_of("", outcome, text(facts, "word")) if outcome else ""
+    outcome_label = labels.word_of("", outcome, text(facts, "word")) if outcome else ""
     if check := text(facts, "check"):
-        chosen = {"step": check, "unit": unit, "outcome": word}
-        return str(_("The step “%(step)s” has sent the plan of %(unit)s back: “%(outcome)s”.", **chosen))
-    done = {"who": who or _("Your substitute"), "step": text(facts, "signed"), "unit": unit}
-    told = str(_("%(who)s has done “%(step)s” in your name, for the plan of %(unit)s.", **done))
+        check_placeholders = {"step": check, "unit": unit, "outcome": outcome_label}
+        return str(_("The step “%(step)s” has sent the plan of %(unit)s back: “%(outcome)s”.", **check_placeholders))
+    placeholders = {"who": substitute or _("Your substitute"), "step": text(facts, "signed"), "unit": unit}
+    sentence = str(_("%(who)s has done “%(step)s” in your name, for the plan of %(unit)s.", **placeholders))
     if facts.get("paper"):
-        told = _("“%(step)s” was recorded from paper for the plan of %(unit)s.", step=done["step"], unit=unit)
-    return " ".join([told, _("Result: “%(outcome)s”.", outcome=word)]) if word else told
+        sentence = _(
+            "“%(step)s” was recorded from paper for the plan of %(unit)s.", step=placeholders["step"], unit=unit
+        )
+    return " ".join([sentence, _("Result: “%(outcome)s”.", outcome=outcome_label)]) if outcome_label else sentence
 
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:
-    """Return the result with what follows from it."""
-    edition, beside = number(facts, "edition"), text(facts, "beside")
-    head = name_result(facts, unit, who=text(facts, "substitute"))
+    """Describe a result together with its consequences."""
+    edition, related_advice = number(facts, "edition"), text(facts, "beside")
+    headline = name_result(facts, unit, who=text(facts, "substitute"))
     if results := rows(facts.get("results")):
-        each = " · ".join(_of_one(text(facts, "body"), one) for one in results)
-        return f"{head} {each} · {_OF_SEVERAL[beside]}"
+        result_list = " · ".join(_of_one(text(facts, "body"), result) for result in results)
+        return f"{headline} {result_list} · {_OF_SEVERAL[related_advice]}"
     if (text(facts, "check") or text(facts, "signed")) and facts.get("withdrawn"):
-        return f"{head} {_('This result has since been withdrawn.')}"
-    said = [
-        head,
+        return f"{headline} {_('This result has since been withdrawn.')}"
+    sentences = [
+        headline,
         _("(edition %(number)s)", number=edition) if edition else "",
         f"({source})" if (source := text(facts, "provenance")) else "",
         _("This was done in your name.") if facts.get("for_you") else "",
         _("A review step was skipped.") if facts.get("review_skipped") else "",
         _left_open(facts),
         _handed_in(facts) or _next_words(facts),
-        *([_BESIDE[beside]] if beside else _owed(facts)),
+        *([_BESIDE[related_advice]] if related_advice else _owed(facts)),
     ]
-    return " ".join(str(part) for part in said if part)
+    return " ".join(str(part) for part in sentences if part)
 
 
 def _next_words(facts: Mapping[str, object]) -> LazyString:
-    """Say what follows; after a skip there is no resolution to make known."""
-    then = text(facts, "next")
-    return _NEXT[Next.ANNOUNCE if (then, facts.get("outcome")) == (Next.CIRCULATE, Outcome.SKIPPED) else then]
+    """Describe the next step. After a skipped decision, there is no resolution to circulate."""
+    next_step = text(facts, "next")
+    return _NEXT[Next.ANNOUNCE if (next_step, facts.get("outcome")) == (Next.CIRCULATE, Outcome.SKIPPED) else next_step]
 
 
 def _handed_in(facts: Mapping[str, object]) -> str:
-    """Return that a signature has submitted the plan, and under which letter."""
+    """Describe a submission by signature, with the number of the official letter, or return ""."""
     if letter := text(facts, "letter"):
         return str(_("The plan was submitted under letter no. %(number)s.", number=letter))
     return str(_("The plan was submitted.")) if "letter" in facts else ""
@@ -145,22 +147,22 @@ def _handed_in(facts: Mapping[str, object]) -> str:
 
 def _of_one(body: str, result: Mapping[str, object]) -> str:
     """Return one of the results of a meeting."""
-    word = labels.word_of(body, text(result, "outcome"), text(result, "word"))
+    outcome_label = labels.word_of(body, text(result, "outcome"), text(result, "word"))
     reason = say_reason(result)
-    return f"{text(result, 'unit')} “{word}”" + (f" ({reason})" if reason else "")
+    return f"{text(result, 'unit')} “{outcome_label}”" + (f" ({reason})" if reason else "")
 
 
 def _quoted(facts: Mapping[str, object], count: int) -> str:
-    """Return the beginnings of the first of some remarks; empty where a message has none of them."""
-    named = facts.get("named")
-    said = [f"“{in_short(str(one))}”" for one in named] if isinstance(named, list) else []
-    if said and count > len(said):
-        said.append(ngettext("and %(num)d more remark", "and %(num)d more remarks", count - len(said)))
-    return " ".join(said)
+    """Quote the beginning of the first few remarks, or return "" if the message includes none."""
+    remarks = facts.get("named")
+    quotes = [f"“{in_short(str(remark))}”" for remark in remarks] if isinstance(remarks, list) else []
+    if quotes and count > len(quotes):
+        quotes.append(ngettext("and %(num)d more remark", "and %(num)d more remarks", count - len(quotes)))
+    return " ".join(quotes)
 
 
 def _left_open(facts: Mapping[str, object]) -> str:
-    """Return how many remarks an announcement leaves open, with the beginnings of the first."""
+    """Describe how many remarks are still open at the announcement, quoting the first few."""
     count = number(facts, "stay_open")
     if not count:
         return ""
@@ -176,15 +178,15 @@ def _left_open(facts: Mapping[str, object]) -> str:
 
 def _owed(facts: Mapping[str, object]) -> Iterator[str]:
     """Yield what the unit has to send or answer, and by when."""
-    count, last = number(facts, "remarks"), day(facts, "fix_by")
+    count, due_day = number(facts, "remarks"), day(facts, "fix_by")
     is_postponed = text(facts, "next") == Next.NEXT_MEETING
-    if last and not is_postponed:
-        yield _("It must be handed in again by %(date)s.", date=weekday_date(last))
+    if due_day and not is_postponed:
+        yield _("It must be handed in again by %(date)s.", date=weekday_date(due_day))
     if count:
         yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
         yield _quoted(facts, count)
-    if count and is_postponed and last:
-        yield _("The unit answers on the plan page by %(date)s.", date=weekday_date(last))
+    if count and is_postponed and due_day:
+        yield _("The unit answers on the plan page by %(date)s.", date=weekday_date(due_day))
     elif count and is_postponed:
         yield _("The unit answers on the plan page before that meeting.")
     elif count and text(facts, "next") == Next.CORRECT:

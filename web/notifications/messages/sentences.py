@@ -1,4 +1,4 @@
-"""Messages in words, made from their kind and facts in the language of the page."""
+"""Builds the text of a notification from its kind and facts, in the language of the page."""
 
 from __future__ import annotations
 
@@ -54,36 +54,36 @@ _OF_A_TASK = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """One message in words."""
+    """A notification prepared for display."""
 
     id: int
     text: str
-    about: str  # the plan
-    kind: str  # late, due: what colours the icon
+    about: str  # The title of the plan.
+    kind: str  # "late" or "due", which sets the colour of the icon.
     icon: str
     at: dt.datetime
     unread: bool
-    note: str = ""  # why a task has come
-    brief: str = ""  # for a subject, where the sentence is too long for that
-    many: int = 0  # how many new tasks stand together in this line
+    note: str = ""  # The reason that was given.
+    brief: str = ""  # A shorter text for a subject line.
+    many: int = 0  # The number of new tasks that are grouped in this line.
 
 
 Sentence = Callable[[Mapping[str, object], str], str]
-"""Makes a sentence of the facts and the name of the unit."""
+"""Builds a sentence from a message's facts and the name of the unit."""
 
 
 def say(message: Message, subject: Subject | None, *, today: dt.date | None = None) -> Said:
-    """Return a message in words; the subject is the plan or cycle that it is about.
+    """Prepare a message for display. `subject` is the plan or cycle that it concerns.
 
-    With `today` it is read on that day, on which days that were counted on another one would be wrong.
+    `today` is the day on which it is read. If the message is from another day, its outdated day count is omitted.
     """
-    is_ahead = message.kind in {MessageKind.DUE_SOON, MessageKind.DUE_TODAY}
+    is_reminder = message.kind in {MessageKind.DUE_SOON, MessageKind.DUE_TODAY}
     unit = subject.unit if subject is not None else ""
     if message.kind is MessageKind.NEW_TASK:
         text = say_new_task(message, unit)
     else:
-        text = _say_ahead(message, today) if is_ahead else _TEXTS[message.kind](message.facts, unit)
-    late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (is_ahead and _was_over(message))
+        text = _say_ahead(message, today) if is_reminder else _TEXTS[message.kind](message.facts, unit)
+    late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (is_reminder and _was_over(message))
     return Said(
         id=message.id,
         text=text,
@@ -98,9 +98,9 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
 
 
 def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -> Said:
-    """Return new tasks that stand together, the newest first, in one line; the subjects are by business key.
+    """Summarise a group of new tasks, given newest first, in one line. `subjects` is keyed by business key.
 
-    What is done, or somebody else's by now, is left out while others wait.
+    Tasks that are done or now belong to someone else are omitted as long as others are still waiting.
     """
     waiting = still_waiting(messages)
     subject = subjects.get(_text(waiting[0].facts, "business_key"))
@@ -120,23 +120,23 @@ def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -
 
 
 def still_waiting(messages: Sequence[Message]) -> Sequence[Message]:
-    """Return those of some new tasks that their line speaks of: the unread ones, else all."""
+    """Return the unread messages of a group, or all of them if none is unread."""
     return [message for message in messages if message.read_at is None] or messages
 
 
 def act_of(message: Message) -> str:
-    """Name the act that a message asks for: all that is said of one task asks for the same, others stand alone."""
+    """Return a key that all reminders about one task share. Every other message has its own key."""
     task = message.facts.get("task_id")
     return f"task:{task}" if task and message.kind in _OF_A_TASK else f"message:{message.id}"
 
 
 def is_owner(message: Message) -> bool:
-    """Tell whether the message is for somebody who may do the task, not for a superior."""
+    """Return whether the message is for someone who can do the task, rather than for a superior."""
     return message.facts.get("as", OWNER) == OWNER
 
 
 def due_of(facts: Mapping[str, object]) -> str:
-    """Return the due date of a message in words, empty where it has none."""
+    """Return the formatted due date of a message, or "" if it has none."""
     due = _moment(facts)
     return due_day(due) if due is not None else ""
 
@@ -152,15 +152,15 @@ def _was_over(message: Message) -> bool:
 
 
 def _say_ahead(message: Message, today: dt.date | None) -> str:
-    """Say when something is due by the day on which it is told, which need not be that of its rung.
+    """Describe a due date as of the day of the reminder, which may differ from that of its escalation level.
 
-    Who gets a task with three days left is told at once, and so is what an outage has held up.
+    For example, a task that arrives with three days left is reminded of at once, and an outage delays reminders.
     """
-    facts, due, told = message.facts, _moment(message.facts), bangkok_date(message.created_at)
+    facts, due, created_on = message.facts, _moment(message.facts), bangkok_date(message.created_at)
     if _was_over(message):
         return _overdue(facts, "")
-    is_fresh = today in {None, told}
-    if due is not None and bangkok_date(due) == told and is_fresh:
+    is_fresh = today in {None, created_on}
+    if due is not None and bangkok_date(due) == created_on and is_fresh:
         return str(_("“%(task)s” is due today, %(date)s.", task=_text(facts, "name"), date=_date(facts)))
     days = _number(facts, "working_days_left") if "working_days_left" in facts else abs(_number(facts, "rung"))
     if not days or not is_fresh:
@@ -195,8 +195,8 @@ def _overdue(facts: Mapping[str, object], _unit: str) -> str:
 
 def _came_late(facts: Mapping[str, object], unit: str) -> str:
     task = " – ".join(filter(None, (f"“{_text(facts, 'name')}”", unit)))
-    words = came_late_words(_number(facts, "working_days_late"))
-    return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=words, date=_date(facts)))
+    lateness = came_late_words(_number(facts, "working_days_late"))
+    return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=lateness, date=_date(facts)))
 
 
 def _overdue_below(facts: Mapping[str, object], unit: str) -> str:
@@ -228,13 +228,13 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
                 date=_date(facts),
             )
         )
-    words = _(
+    sentence = _(
         "“%(task)s” is now due on %(date)s: %(reason)s.",
         task=_text(facts, "name"),
         date=_date(facts),
         reason=_text(facts, "reason"),
     )
-    return str(words)
+    return str(sentence)
 
 
 def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
@@ -248,8 +248,8 @@ def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
         return str(
             _("A repair of a running case is waiting for your approval: %(reason)s", reason=_text(facts, "note"))
         )
-    said = {"process": _text(facts, "name"), "note": _text(facts, "note")}
-    return str(_("A change to the process “%(process)s” is waiting for your approval: %(note)s", **said))
+    placeholders = {"process": _text(facts, "name"), "note": _text(facts, "note")}
+    return str(_("A change to the process “%(process)s” is waiting for your approval: %(note)s", **placeholders))
 
 
 def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
@@ -257,16 +257,16 @@ def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
     if "confirmation" in facts:
         return str(_CONFIRMATIONS[result]) % {"plan": _text(facts, "name"), "reason": note}
     if "act" in facts:
-        told = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
-        return f"{told} ({note})" if note and result == "outdated" else told
+        request_sentence = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
+        return f"{request_sentence} ({note})" if note and result == "outdated" else request_sentence
     if "request" in facts:
         return str(_REPAIRS[result]) % {"reason": note}
-    said = {"process": _text(facts, "name")}
+    placeholders = {"process": _text(facts, "name")}
     if effective:
-        said["day"] = weekday_date(dt.datetime.fromisoformat(effective))
+        placeholders["day"] = weekday_date(dt.datetime.fromisoformat(effective))
         result = f"{result}_later"
-    words = str(_RESULTS.get(result, _RESULTS["approved"])) % said
-    return f"{words} ({note})" if note else words
+    sentence = str(_RESULTS.get(result, _RESULTS["approved"])) % placeholders
+    return f"{sentence} ({note})" if note else sentence
 
 
 _REPAIRS: dict[str, LazyString] = {
@@ -297,9 +297,9 @@ _RESULTS: dict[str, LazyString] = {
 
 
 def _left_out(facts: Mapping[str, object], _unit: str) -> str:
-    said = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
-    told = _("The plan continues without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said)
-    return " ".join(filter(None, [told, _text(facts, "skipped_by")]))
+    placeholders = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
+    sentence = _("The plan continues without your decision at “%(task)s”: %(reason)s (%(basis)s).", **placeholders)
+    return " ".join(filter(None, [sentence, _text(facts, "skipped_by")]))
 
 
 def _reaches_nobody(facts: Mapping[str, object], unit: str) -> str:
@@ -309,31 +309,38 @@ def _reaches_nobody(facts: Mapping[str, object], unit: str) -> str:
 
 
 def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
-    said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
+    placeholders = {"task": _text(facts, "name"), "position": _text(facts, "title")}
     if facts.get("shut_out") and facts.get("position"):
-        words = _(
+        sentence = _(
             "“%(task)s” has no assignee: the account of its last %(position)s is closed. Appoint a holder or an "
             "acting holder.",
-            **said,
+            **placeholders,
         )
-        return str(words)
+        return str(sentence)
     if facts.get("shut_out"):
         return str(
             _(
                 "“%(task)s” has no assignee: the assigned person's account is closed. Reassign it under “Incidents”.",
-                **said,
+                **placeholders,
             )
         )
     if facts.get("by_name"):
-        words = _(
-            "“%(task)s” has no assignee: the named person is unknown or has left. See “Incidents”.", task=said["task"]
+        sentence = _(
+            "“%(task)s” has no assignee: the named person is unknown or has left. See “Incidents”.",
+            task=placeholders["task"],
         )
-        return str(words)
+        return str(sentence)
     if facts.get("position") == "":
-        return str(_("“%(task)s” has no assignee: it names no position. Fix it under “Incidents”.", task=said["task"]))
+        return str(
+            _("“%(task)s” has no assignee: it names no position. Fix it under “Incidents”.", task=placeholders["task"])
+        )
     if facts.get("exists") is False:
-        return str(_("“%(task)s” has no assignee: there is no position “%(position)s”. Repair the plan.", **said))
-    return str(_("“%(task)s” has no assignee: nobody is in the position %(position)s. Appoint somebody.", **said))
+        return str(
+            _("“%(task)s” has no assignee: there is no position “%(position)s”. Repair the plan.", **placeholders)
+        )
+    return str(
+        _("“%(task)s” has no assignee: nobody is in the position %(position)s. Appoint somebody.", **placeholders)
+    )
 
 
 def _stuck(facts: Mapping[str, object], _unit: str) -> str:
@@ -347,23 +354,23 @@ def _stuck(facts: Mapping[str, object], _unit: str) -> str:
         )
         return str(broken)
     step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
-    words = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
-    return " ".join(filter(None, (words, trouble, _("Fix it under “Incidents”."))))
+    sentence = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
+    return " ".join(filter(None, (sentence, trouble, _("Fix it under “Incidents”."))))
 
 
 def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
     how, step = _text(facts, "how"), ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
     if how == "returned":
-        words = _("The case you started was sent back.")
+        sentence = _("The case you started was sent back.")
     elif how == "cancelled":
-        words = _("The case you started was cancelled.")
+        sentence = _("The case you started was cancelled.")
     elif how == "applied":
-        words = _("Your change request was approved and applied.")
+        sentence = _("Your change request was approved and applied.")
     elif how == "rejected":
-        words = _("Your change request was rejected.")
+        sentence = _("Your change request was rejected.")
     else:
-        words = _("The case you started has finished.")
-    return f"{words} ({step})" if step else str(words)
+        sentence = _("The case you started has finished.")
+    return f"{sentence} ({step})" if step else str(sentence)
 
 
 def _of_account(facts: Mapping[str, object], _unit: str) -> str:

@@ -1,10 +1,10 @@
-"""The language of message texts: words with variables in double braces, and nothing that could be executed.
+"""The language of message templates, which is plain text with placeholders in double braces and no executable code.
 
-A text is a subject and a body. A variable that stands for more than words (`{{facts}}`, `{{messages}}`, `{{link}}`)
-has a line of its own. One body makes both forms of a mail: plain, and HTML in which every word is escaped.
+A template has a subject and a body. A block placeholder (`{{facts}}`, `{{messages}}`, `{{link}}`) must be on its own
+line. The same body produces both the plain text email and the HTML email, in which all text is escaped.
 
-A version of a process may bring texts of its own, as files beside its diagram (`overdue.th.txt`): the subject, an empty
-line, the body. Messages about work that runs by it have those.
+A process version can include its own templates as files beside its diagram, such as `overdue.th.txt`. Each holds the
+subject, an empty line and the body. They apply to messages about that version's instances.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ BLOCKS: Final[Mapping[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Text:
-    """A subject and a body, and which version they are: `message/th/3`, 0 for the shipped one."""
+    """A subject and a body with their version, such as `message/th/3`. The shipped template is version 0."""
 
     subject: str
     body: str
@@ -55,18 +55,18 @@ class Text:
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A paragraph of words, or the place of a block."""
+    """Either a paragraph of text (`words`) or the name of a block placeholder."""
 
     words: str = ""
     block: str = ""
 
 
 def text_of(read: Reading, names: Sequence[str], language: str, definition: int | None = None) -> Text:
-    """Return the first of these texts that there is: that of a version of a process, that for all, the shipped one."""
+    """Return the first existing template, trying the process version's, then the saved one, then the shipped one."""
     for name in names:
-        own = None if definition is None else _text_in_version(read, definition, name, language)
-        if own is not None:
-            return own
+        process_template = None if definition is None else _text_in_version(read, definition, name, language)
+        if process_template is not None:
+            return process_template
         saved = newest_wording(read.session, name, language)
         if saved is not None and saved.body:
             return Text(saved.subject, saved.body, f"{name}/{language}/{saved.version}")
@@ -74,23 +74,23 @@ def text_of(read: Reading, names: Sequence[str], language: str, definition: int 
 
 
 def file_of(name: str, language: str) -> str:
-    """Return the name of the file in which a version of a process has a text of its own."""
+    """Return the name of a template's file in a process version."""
     return f"{name}.{language}.txt"
 
 
 def read_text(content: bytes, version: str = "") -> Text:
-    """Read a text from its file."""
+    """Parse a template from the content of its file."""
     subject, _blank, body = content.decode("utf-8", "replace").replace("\r\n", "\n").partition("\n\n")
     return Text(subject.strip(), body.strip(), version)
 
 
 def write_text(subject: str, body: str) -> bytes:
-    """Return a text as its file has it."""
+    """Serialise a template as the content of its file."""
     return f"{subject}\n\n{body}\n".encode()
 
 
 def _text_in_version(read: Reading, definition: int, name: str, language: str) -> Text | None:
-    """Return the text that a version brings; one that cannot be filled in counts as none: the message leaves."""
+    """Return a process version's template. An invalid one is ignored, so that the message is still sent."""
     try:
         content = read.deployments.resource(definition, file_of(name, language))
         text = read_text(content, f"{name}/{language}/#{definition}")
@@ -102,7 +102,7 @@ def _text_in_version(read: Reading, definition: int, name: str, language: str) -
 
 @cache
 def shipped_text(name: str, language: str) -> Text:
-    """Return a text as it comes with the product; a kind without a text of its own has the one that all share."""
+    """Return a template as it is shipped. Kinds without their own template use the shared one."""
     content = (files("web.notifications") / "texts" / file_of(name, language)).read_bytes()
     return read_text(content, f"{name}/{language}/0")
 
@@ -119,21 +119,21 @@ def error_message(error: InvalidTemplate) -> LazyString:
 
 
 def fill(text: str, values: Mapping[str, str]) -> str:
-    """Put the values in the place of their names; what a value holds is words, whatever it looks like."""
-    return PLACEHOLDER.sub(lambda found: values.get(found[1], ""), text)
+    """Replace the placeholders with their values, which are always treated as plain text."""
+    return PLACEHOLDER.sub(lambda match: values.get(match[1], ""), text)
 
 
 def parts_of(body: str, values: Mapping[str, str]) -> Iterator[Part]:
     """Yield the paragraphs of a body, filled in, and its blocks, in their order."""
-    words: list[str] = []
+    paragraph_lines: list[str] = []
     for line in [*body.splitlines(), ""]:
         block = BLOCK_LINE.fullmatch(line)
         is_block = block is not None and block[1] in BLOCKS
         if line.strip() and not is_block:
-            words.append(fill(line, values))
+            paragraph_lines.append(fill(line, values))
             continue
-        if filled := "\n".join(words).strip():
-            yield Part(words=filled)
-        words = []
+        if paragraph := "\n".join(paragraph_lines).strip():
+            yield Part(words=paragraph)
+        paragraph_lines = []
         if block is not None and is_block:
             yield Part(block=block[1])

@@ -87,7 +87,7 @@ class EditOfficeForm(OfficeFields, _OfficeEditForm):
         self.omit("kind")
 
     def correct(self, uow: UnitOfWork) -> None:
-        """Save the entries."""
+        """Save the corrections to the office."""
         require_head(uow, self.record.code)
         correct_office(
             uow.session,
@@ -109,7 +109,7 @@ class EditOfficeForm(OfficeFields, _OfficeEditForm):
 
 
 class ClosingForm(_OfficeEditForm):
-    """Closes an open office, or reopens a closed one. Which of the two the page offered is the form's state."""
+    """Closes an open office, or reopens a closed one. The form's state records which action the page offered."""
 
     reason = reason_field()
 
@@ -136,8 +136,10 @@ class ClosingForm(_OfficeEditForm):
     @cached_property
     @override
     def _sent_versions(self) -> dict[str, str]:
-        shown = was_shown(request.form)
-        return {"*": digest(shown["closed_at"])} if "closed_at" in shown else super()._sent_versions
+        displayed_values = was_shown(request.form)
+        return (
+            {"*": digest(displayed_values["closed_at"])} if "closed_at" in displayed_values else super()._sent_versions
+        )
 
     @override
     def _show_conflicts(self, merge: Merge) -> None:
@@ -148,19 +150,19 @@ class ClosingForm(_OfficeEditForm):
     def _change_in_words(self) -> str:
         with reading_at_hand() as read:
             is_closed = read.session.get_one(Unit, self.record.code).closed_at is not None
-        who = self.author_of("closed_at")
+        author = self.author_of("closed_at")
         if is_closed:
-            return str(_("%(who)s has closed the office in the meantime.", who=who))
-        return str(_("%(who)s has opened the office again.", who=who))
+            return str(_("%(who)s has closed the office in the meantime.", who=author))
+        return str(_("%(who)s has opened the office again.", who=author))
 
 
 def require_head(read: Reading, unit: str) -> None:
-    """Refuse everybody who does not head a unit."""
+    """Abort with 403 unless the signed-in user heads the unit."""
     if not POLICY.heads(read.session, unit, current_user.actor, read.now):
         abort(403)
 
 
-def _refusal(refused: DomainError) -> str:
-    if isinstance(refused, OfficeExists):
+def _refusal(error: DomainError) -> str:
+    if isinstance(error, OfficeExists):
         return str(_("The province has an office of this name already."))
     return str(_("This cannot be done: the office was changed in the meantime. Open its page again."))

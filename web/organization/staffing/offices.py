@@ -1,4 +1,4 @@
-"""An office: who works there, the offices in it, and what is corrected, closed or opened again."""
+"""The pages that show an office with its staff and sub-offices, and add, correct, close or reopen it."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from workflows.plans.process.action_preview import of_closed_office
 @blueprint.get("/offices")
 @signed_in
 def offices() -> Response:
-    """Lead heads to their office, or to one that they have chosen, and everybody else to who is in which position."""
+    """Redirect heads to their own or the selected office, and other users to the list of positions."""
     unit = request.args.get("unit") or (current_user.capacity.unit if current_user.capacity else "")
     with reading() as read:
         is_head = POLICY.heads(read.session, unit, current_user.actor, read.now)
@@ -60,8 +60,8 @@ def office(unit: str) -> str:
 def change_office(unit: str) -> str | tuple[str, int] | Response:
     """Correct an office, close it or open it again, or add the districts of a province."""
     with reading() as read:
-        found = headed(read, unit)
-        form = EditOfficeForm(found) if request.form.get("act") == "correct" else ClosingForm(found)
+        office_record = headed(read, unit)
+        form = EditOfficeForm(office_record) if request.form.get("act") == "correct" else ClosingForm(office_record)
     if request.form.get("act") == "districts":
         added = transact(lambda uow: _add_districts(uow, unit))
         flash(ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added), "done")
@@ -74,7 +74,7 @@ def change_office(unit: str) -> str | tuple[str, int] | Response:
 @blueprint.get("/offices/<unit>/new")
 @signed_in
 def new_office(unit: str) -> str:
-    """Ask for a new office of a province."""
+    """Show the form that adds an office to a province."""
     with reading() as read:
         return _new_page(headed(read, unit), NewOfficeForm())
 
@@ -82,13 +82,13 @@ def new_office(unit: str) -> str:
 @blueprint.post("/offices/<unit>/new")
 @signed_in
 def create_office(unit: str) -> str | tuple[str, int] | Response:
-    """Add an office to a province; its code is the product's matter."""
+    """Add an office to a province. Its code is generated automatically."""
     with reading() as read:
-        home = headed(read, unit)
+        province = headed(read, unit)
     form = NewOfficeForm()
     saved = form.submit(lambda uow: form.add_to(uow, unit))
     if not saved:
-        return _new_page(home, form), form.status
+        return _new_page(province, form), form.status
     flash(_("The office is in the register. Now add its staff."), "done")
     return redirect(url_for("staffing.office", unit=saved.result), code=303)
 
@@ -118,36 +118,37 @@ def _close_office(form: ClosingForm) -> None:
     """Submit the command. If it applies at once, first show whose positions end and which tasks lose their assignee."""
     command = form.closing()
 
-    def checked(uow: UnitOfWork) -> CloseOffice:
+    def prepare_command(uow: UnitOfWork) -> CloseOffice:
         form.prepare(uow)
         return command
 
-    back = url_for("staffing.office", unit=command.unit)
+    back_url = url_for("staffing.office", unit=command.unit)
     if will_wait(command):
-        submit_change(checked, back=back)
+        submit_change(prepare_command, back=back_url)
     else:
-        question = Question(str(_("Close this office?")), str(_("Close the office now")), back)
+        question = Question(str(_("Close this office?")), str(_("Close the office now")), back_url)
         effects = partial(of_closed_office, command.unit)
-        outcome = transact_shown(lambda uow: submit_in(uow, checked(uow)), further=effects, question=question)
+        outcome = transact_shown(lambda uow: submit_in(uow, prepare_command(uow)), further=effects, question=question)
         if outcome.request is not None and outcome.waits:
-            raise WaitsForAnother(outcome.request, back)
+            raise WaitsForAnother(outcome.request, back_url)
     office_closed(command, None)
 
 
 @converts("staffing.change_office")
-def _stored_closing(uow: UnitOfWork, sent: StoredForm) -> CloseOffice:
-    office = uow.session.get_one(Unit, sent.arguments["unit"])
-    return fill_from_stored(uow, ClosingForm(office), sent.form).closing()
+def _stored_closing(uow: UnitOfWork, stored_form: StoredForm) -> CloseOffice:
+    """Convert a form that an earlier release stored for approval into its command."""
+    office = uow.session.get_one(Unit, stored_form.arguments["unit"])
+    return fill_from_stored(uow, ClosingForm(office), stored_form.form).closing()
 
 
 def headed(read: Reading, unit: str) -> Unit:
-    """Return a unit that the signed-in person heads; others are refused, and learn of none."""
+    """Return a unit that the signed-in user heads. Others get 403 whether or not the unit exists."""
     require_head(read, unit)
     return get_or_unknown(read, unit)
 
 
 def get_or_unknown(read: Reading, unit: str) -> Unit:
-    """Return a unit; where there is none the page is unknown."""
+    """Return a unit, or abort with 404."""
     return read.session.get(Unit, unit) or abort(404)
 
 
@@ -156,7 +157,7 @@ def _page(read: Reading, unit: Unit, refused: EditOfficeForm | ClosingForm | Non
         "staffing/office.html",
         view=view_of(read, unit),
         now=read.now,
-        named=lambda one: unit_name(one, language=language()),
+        named=lambda listed_unit: unit_name(listed_unit, language=language()),
         kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
         correcting=refused if isinstance(refused, EditOfficeForm) else EditOfficeForm(unit),
         closing=refused if isinstance(refused, ClosingForm) else ClosingForm(unit),
@@ -164,5 +165,7 @@ def _page(read: Reading, unit: Unit, refused: EditOfficeForm | ClosingForm | Non
     )
 
 
-def _new_page(home: Unit, form: NewOfficeForm) -> str:
-    return render_template("staffing/new_office.html", home=home, name=unit_name(home, language=language()), form=form)
+def _new_page(province: Unit, form: NewOfficeForm) -> str:
+    return render_template(
+        "staffing/new_office.html", home=province, name=unit_name(province, language=language()), form=form
+    )

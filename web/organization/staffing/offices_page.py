@@ -1,4 +1,4 @@
-"""What the page of an office shows: its people a page at a time, the offices in it, what was corrected."""
+"""Loads the data for an office's page: its staff, its sub-offices and its corrections."""
 
 from __future__ import annotations
 
@@ -40,13 +40,13 @@ _LONGEST_SEARCH: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class OfficeView:
-    """An office as its page shows it."""
+    """The data that the page of an office displays."""
 
     unit: Unit
-    parent: Unit | None  # where the reader may go up to
+    parent: Unit | None  # Set only if the user may open the parent unit.
     positions: Sequence[str]
     titles: Mapping[str, str]
-    may: Collection[str]  # positions whose holders the reader appoints
+    may: Collection[str]  # The positions that the user may fill.
     vacant: Collection[str]
     people: Sequence[Member]
     people_part: Page
@@ -54,67 +54,69 @@ class OfficeView:
     offices: Sequence[Unit]
     offices_part: Page
     wanted: OfficeFilter
-    counts: Mapping[str, int]  # of people here and in each of the offices, with all that lies in them
+    counts: Mapping[str, int]  # Staff counts of this unit and each listed office, including their sub-offices.
     missing_districts: int
-    vacancies: int  # in all that it is made of
+    vacancies: int  # Includes all subordinate units.
     corrections: Sequence[Corrected]
-    names: Mapping[Written, str]  # of who corrected
+    names: Mapping[Written, str]  # The names of the authors of the corrections.
 
     @property
     def is_office(self) -> bool:
-        """Whether it is an office in a province: only these are added, corrected and closed."""
+        """Whether the unit is an office in a province. Only those can be added, corrected and closed."""
         return self.unit.kind in IN_PROVINCES
 
     @property
     def sole(self) -> Collection[str]:
-        """The positions that one person holds at a time: for these a successor is prepared."""
+        """The positions that have one holder at a time, for which a successor can be named."""
         return {position for position in self.positions if role_of(split_group(position)[0]).sole}
 
     @property
     def is_province(self) -> bool:
-        """Whether offices are added in it."""
+        """Whether the unit is a province, to which offices can be added."""
         return self.unit.kind == UnitKind.PROVINCE
 
 
 def view_of(read: Reading, unit: Unit) -> OfficeView:
-    """Return an office with the parts that the address asks for."""
-    session, now, who = read.session, read.now, current_user.actor
-    found = session.scalars(select(Position.code).where(Position.unit == unit.code, offered_positions(session, now)))
-    order = list(present_names().roles)
-    positions = sorted(found, key=lambda code: order.index(split_group(code)[0]))
-    people = offset_page("people", count_members(session, positions, now))
-    wanted = _wanted()
-    offices = offset_page("page", count_offices(session, unit.code, wanted))
-    in_it = offices_below(session, unit.code, wanted, limit=PAGE_SIZE, skip=offices.offset)
+    """Load an office with the filter and page numbers from the query string."""
+    session, now, actor = read.session, read.now, current_user.actor
+    position_codes = session.scalars(
+        select(Position.code).where(Position.unit == unit.code, offered_positions(session, now))
+    )
+    role_order = list(present_names().roles)
+    positions = sorted(position_codes, key=lambda code: role_order.index(split_group(code)[0]))
+    people_page = offset_page("people", count_members(session, positions, now))
+    office_filter = _wanted()
+    offices_page = offset_page("page", count_offices(session, unit.code, office_filter))
+    sub_offices = offices_below(session, unit.code, office_filter, limit=PAGE_SIZE, skip=offices_page.offset)
     corrections = corrections_of(session, unit, limit=20)
     parent = session.get(Unit, unit.parent) if unit.parent else None
     if parent is not None and parent.kind == UnitKind.REGION and is_external(session, parent.code, now):
         parent = session.get(Unit, NATION)
-    needed = [one for one in positions if split_group(one)[0] not in UNNEEDED]
-    inside = places_of(session, unit.code, now)
+    required_positions = [position for position in positions if split_group(position)[0] not in UNNEEDED]
+    areas = places_of(session, unit.code, now)
     return OfficeView(
         unit=unit,
-        parent=parent if parent is not None and POLICY.heads(session, parent.code, who, now) else None,
+        parent=parent if parent is not None and POLICY.heads(session, parent.code, actor, now) else None,
         positions=positions,
         titles=directory().group_titles(session, positions),
-        may=set(filter(POLICY.staffing(session, who, now), positions)),
-        vacant=() if is_external(session, unit.code, now) else vacant_among(session, needed, now),
-        people=members_of(session, positions, now, limit=PAGE_SIZE, skip=people.offset),
-        people_part=people,
+        may=set(filter(POLICY.staffing(session, actor, now), positions)),
+        vacant=() if is_external(session, unit.code, now) else vacant_among(session, required_positions, now),
+        people=members_of(session, positions, now, limit=PAGE_SIZE, skip=people_page.offset),
+        people_part=people_page,
         stand_ins=stand_ins(read, positions),
-        offices=in_it,
-        offices_part=offices,
-        wanted=wanted,
-        counts=count_people(session, [unit.code, *(one.code for one in in_it)], now),
+        offices=sub_offices,
+        offices_part=offices_page,
+        wanted=office_filter,
+        counts=count_people(session, [unit.code, *(office.code for office in sub_offices)], now),
         missing_districts=_missing_districts(read, unit),
-        vacancies=0 if unit.kind in IN_PROVINCES else sum(count_vacancies(session, inside, now).values()),
+        vacancies=0 if unit.kind in IN_PROVINCES else sum(count_vacancies(session, areas, now).values()),
         corrections=as_corrected(corrections),
         names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)),
     )
 
 
 def _wanted() -> OfficeFilter:
-    """Return which offices the address asks for."""
+    """Return the office filter from the query string."""
     kind = request.args.get("kind", "")
     return OfficeFilter(
         kind=UnitKind(kind) if kind in set(IN_PROVINCES) else None,
@@ -126,5 +128,5 @@ def _wanted() -> OfficeFilter:
 def _missing_districts(read: Reading, unit: Unit) -> int:
     """Return how many districts of a province have no office in the register."""
     codes = {district.code for district in districts_of(unit.code)}
-    known = read.session.scalars(select(Unit.code).where(Unit.code.in_(codes))).all() if codes else ()
-    return len(codes) - len(known)
+    registered_codes = read.session.scalars(select(Unit.code).where(Unit.code.in_(codes))).all() if codes else ()
+    return len(codes) - len(registered_codes)

@@ -1,4 +1,4 @@
-"""First and last days on the forms about people: what is typed counts, and what may be a slip is asked about once."""
+"""The start and end date fields of staffing forms. Implausible dates are accepted after one confirmation."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _LONG_AGO, _FAR_AHEAD, _LONGEST = 10 * _YEAR, _YEAR, 40 * _YEAR
 
 
 def known_days(read: Reading, *, start: dt.date | None = None, end: dt.date | None = None) -> dict[str, object]:
-    """Return the variables with which the days of a form are compared; what was known before is not asked about."""
+    """Return the variables for the date checks. An unchanged `start` or `end` needs no confirmation."""
     today = bangkok_date(read.now)
     return {
         "today": today,
@@ -56,7 +56,7 @@ class FirstDay(Day[dt.date]):
 
 
 class TransferDay(FirstDay):
-    """A first day before which somebody gives up a position."""
+    """A start date that also ends a position that was held before."""
 
     @override
     def checks_in_words(self) -> list[Check]:
@@ -82,5 +82,5 @@ class LastDay(Day[dt.date | None]):
 
 
 def open_end_field() -> LastDay:
-    """Return the last day of a term that need not end."""
+    """Return an optional field for the last day of a term."""
     return LastDay(_l("Up to and including"), required=False, hint=_l("Leave empty for no end date."))

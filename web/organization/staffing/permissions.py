@@ -1,4 +1,4 @@
-"""What the pages of this room ask the policy about the signed-in person."""
+"""The permission checks of the staffing pages for the signed-in user."""
 
 from __future__ import annotations
 
@@ -23,24 +23,26 @@ def own_rules(read: Reading) -> StaffingRules:
 
 
 def staffs_province(read: Reading, province: str) -> bool:
-    """Tell whether the signed-in person may say who works in the offices of a province."""
+    """Return whether the signed-in user may appoint staff to the offices of a province."""
     return POLICY.heads(read.session, province, current_user.actor, read.now)
 
 
 def may_staff(read: Reading, position: str, *, delegating: bool = False) -> bool:
-    """Tell whether the signed-in person may appoint to a position, or let somebody act in it."""
+    """Return whether the signed-in user may appoint to a position or, with `delegating`, name a substitute."""
     return POLICY.may_staff(read.session, position, current_user.actor, read.now, delegating=delegating)
 
 
 def who_staffs(read: Reading, positions: Collection[str]) -> dict[str, str]:
-    """Return of each of some positions in words who says who holds it."""
-    heads = {position: [*appointing(position), ADMIN] for position in positions}
-    titles = directory().group_titles(read.session, {one for some in heads.values() for one in some})
-    return {position: ", ".join(dict.fromkeys(titles[one] for one in some)) for position, some in heads.items()}
+    """Return, for each position, the titles of the positions that may appoint its holder."""
+    appointers = {position: [*appointing(position), ADMIN] for position in positions}
+    titles = directory().group_titles(read.session, {group for groups in appointers.values() for group in groups})
+    return {
+        position: ", ".join(dict.fromkeys(titles[group] for group in groups)) for position, groups in appointers.items()
+    }
 
 
 def check_position(read: Reading, position: str, *, only_reads: bool = False) -> None:
-    """Let only those in who may change something there, or read it; to the others every position is as good as none."""
+    """Require permission to change or read a position. Others get 403 whether or not the position exists."""
     asking = read.session, current_user.actor, read.now
     if not (POLICY.reading(*asking) if only_reads else POLICY.staffing(*asking, delegating=True))(position):
         abort(403)

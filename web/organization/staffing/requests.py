@@ -1,4 +1,4 @@
-"""What the head of an office has asked for and an administrator has not answered yet: shown, and taken back."""
+"""Lists and withdraws an office head's change requests that are waiting for an administrator."""
 
 from __future__ import annotations
 
@@ -31,48 +31,48 @@ _TERMS: Final = ("which", "after", "v:holding")
 
 @blueprint.app_template_global()
 def own_requests(about: str = "") -> list[ChangeRequest]:
-    """Return what the signed-in person waits for, of one person or position where that is named.
+    """Return the user's pending requests, optionally only those about one person or position.
 
-    Nothing for those who read it among the approvals.
+    The list is empty for users who can see their requests on the approvals page.
     """
     if opens("operations.asked_acts"):
         return []
     with reading_at_hand() as read:
         waiting = find_changes(read.session, waiting=True, of=current_user.person_id)
-        return [one for one in waiting if not about or about in _subjects(read, one)]
+        return [change for change in waiting if not about or about in _subjects(read, change)]
 
 
 def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
     """Return the people and positions that a request is about."""
     if request.kind:
         return command_of(request).subjects(read.session)
-    sent = StoredForm(*json.loads(request.payload))  # from an earlier release
-    typed = sent.fields
-    found = {*map(str, sent.arguments.values()), *(typed.get(name, "") for name in _NAMING)}
+    stored_form = StoredForm(*json.loads(request.payload))  # from an earlier release
+    inputs = stored_form.fields
+    subjects = {*map(str, stored_form.arguments.values()), *(inputs.get(name, "") for name in _NAMING)}
     for name in _TERMS:
-        kind, _colon, number = typed.get(name, "").rpartition(":")
+        kind, _colon, number = inputs.get(name, "").rpartition(":")
         if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID:
             term = (
                 read.session.get(ActingOrder, int(number))
                 if kind == "order"
                 else read.session.get(Holding, int(number))
             )
-            found |= {term.person_id, term.position} if term is not None else set()
-    return found
+            subjects |= {term.person_id, term.position} if term is not None else set()
+    return subjects
 
 
 @blueprint.post("/offices/requests/<int:number>/withdrawn")
 @signed_in
 def withdraw(number: int) -> Response:
-    """Take a request of one's own back; those of others are as good as none."""
+    """Withdraw one of the user's own requests. Other people's requests give 404."""
 
-    def act(uow: UnitOfWork) -> None:
+    def withdraw_request(uow: UnitOfWork) -> None:
         if get_change(uow.session, number).asked_by != current_user.person_id:
             abort(404)
         close(uow, number, RequestState.WITHDRAWN, note="")
 
     try:
-        transact(act)
+        transact(withdraw_request)
     except RequestNotFound:
         abort(404)
     except RequestAnswered:

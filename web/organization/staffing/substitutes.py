@@ -1,4 +1,4 @@
-"""Who is away in an office, and who acts there, as its page says it."""
+"""Describes the absences and acting orders of an office for its page."""
 
 from __future__ import annotations
 
@@ -20,31 +20,35 @@ from workflows.organization.positions.titles import acting_title
 
 @dataclass(frozen=True, slots=True)
 class StandIn:
-    """One absence, one order, or days on which nobody stands in."""
+    """The description of an absence, an acting order, or a period without a substitute (`is_gap`)."""
 
     words: str
     is_gap: bool = False
 
 
 def stand_ins(read: Reading, positions: Collection[str]) -> list[StandIn]:
-    """Return the absences of the holders of some positions, and the other orders there, that are not over."""
+    """Return the current and future absences and other acting orders for some positions."""
     absences = absences_in(read.session, positions, read.now)
-    names = directory().names_of(read.session, {who for one in absences for who in (one.person_id, one.substitute_id)})
-    found = []
-    for one in absences:
-        absent, who = names[one.person_id], names[one.substitute_id]
-        if one.valid_to is not None and one.valid_to > max(one.valid_from, read.now):
-            time = period(one.valid_from, one.valid_to)
-            found.append(StandIn(_("%(away)s is away, %(time)s; named: %(who)s.", away=absent, time=time, who=who)))
-        if gap := uncovered(read.session, one, read.now):
-            found.append(StandIn(gap_words(absent, who, gap[0]), is_gap=True))
-    return [*found, *(StandIn(who_acts(read, one)) for one in others_orders(read.session, positions, read.now))]
+    names = directory().names_of(
+        read.session, {person_id for absence in absences for person_id in (absence.person_id, absence.substitute_id)}
+    )
+    notices = []
+    for absence in absences:
+        absent, substitute = names[absence.person_id], names[absence.substitute_id]
+        if absence.valid_to is not None and absence.valid_to > max(absence.valid_from, read.now):
+            dates = period(absence.valid_from, absence.valid_to)
+            notices.append(
+                StandIn(_("%(away)s is away, %(time)s; named: %(who)s.", away=absent, time=dates, who=substitute))
+            )
+        if gap := uncovered(read.session, absence, read.now):
+            notices.append(StandIn(gap_words(absent, substitute, gap[0]), is_gap=True))
+    return [*notices, *(StandIn(who_acts(read, order)) for order in others_orders(read.session, positions, read.now))]
 
 
 def who_acts(read: Reading, order: ActingOrder) -> str:
-    """Return who acts by an order, as what, and from when to when."""
+    """Describe who acts under an order, in which capacity and for which period."""
     name = directory().names_of(read.session, [order.person_id])[order.person_id]
     title = directory().group_title(read.session, order.position)
-    how = acting_title(signing_kind(order.kind, order.position), title, language=language())
-    said = _("%(who)s: %(how)s, %(time)s.", who=name, how=how, time=period(order.valid_from, order.valid_to))
-    return f"{said} {_('By order %(number)s.', number=canonical(order.number))}" if order.number else str(said)
+    capacity = acting_title(signing_kind(order.kind, order.position), title, language=language())
+    sentence = _("%(who)s: %(how)s, %(time)s.", who=name, how=capacity, time=period(order.valid_from, order.valid_to))
+    return f"{sentence} {_('By order %(number)s.', number=canonical(order.number))}" if order.number else str(sentence)

@@ -1,4 +1,4 @@
-"""Holdings and acting orders as pages show them: who, in which position, by which order, from when to when."""
+"""Prepares appointments, acting orders and corrections for display."""
 
 from __future__ import annotations
 
@@ -26,50 +26,61 @@ _MOMENTS: Final = _ENDS | {"valid_from", "closed_at"}
 
 @dataclass(frozen=True, slots=True)
 class Term:
-    """A holding or an acting order, as a page shows it."""
+    """An appointment or an acting order, prepared for display."""
 
     id: int
-    act: str  # the end of what it asks for: `holding` or `order`
+    act: str  # The kind of term, as the form that ends it names it: `holding` or `order`.
     person_id: str
     person: str
     position: str
-    words: str  # by which order; of a holder the title of the job
+    words: str  # The description of the order, or the holder's job title.
     start: dt.datetime
     end: dt.datetime | None
     now: bool
     over: bool
     reason: str
-    never: bool  # called off before it began, or a mistake
-    ended: bool  # because somebody said so, which can be taken back
-    noted: Sequence[str]  # when first and last day were written, where that was later
-    by: Sequence[str]  # who has entered an order, and who has ended it or a holding
+    never: bool  # Cancelled before it began, or entered by mistake.
+    ended: bool  # Ended explicitly, which can be undone.
+    noted: Sequence[str]  # Notes on dates that were entered retroactively.
+    by: Sequence[str]  # Who entered, approved and ended the term.
 
 
 def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]:
-    """Return holdings and orders as pages show them: what goes on first, then what comes, then what was."""
+    """Prepare appointments and orders for display, with current ones first, then future ones, then past ones."""
     authors, enders = authors_of(read.session, rows), enders_of(read.session, rows)
-    named = {row.person_id for row in rows}.union(*authors, *enders)
-    names = directory().names_then(read.session, named)
+    person_ids = {row.person_id for row in rows}.union(*authors, *enders)
+    names = directory().names_then(read.session, person_ids)
     terms = []
     for row, (author, approver), ender in zip(rows, authors, enders, strict=True):
-        never = row.valid_to is not None and row.valid_to <= row.valid_from
-        over = never or (row.valid_to is not None and row.valid_to <= read.now)
-        by_order = isinstance(row, ActingOrder)
-        words = order_in_words(row) if isinstance(row, ActingOrder) else row.title
-        then = row.recorded_at if by_order else row.valid_to if over else None
+        never_started = row.valid_to is not None and row.valid_to <= row.valid_from
+        is_over = never_started or (row.valid_to is not None and row.valid_to <= read.now)
+        is_order = isinstance(row, ActingOrder)
+        description = order_in_words(row) if isinstance(row, ActingOrder) else row.title
+        then = row.recorded_at if is_order else row.valid_to if is_over else None
         terms.append(
             Term(
-                row.id, "order" if by_order else "holding", row.person_id, names.shown(row.person_id, then),
-                row.position, words, row.valid_from, row.valid_to, not over and row.valid_from <= read.now, over,
-                row.end_reason, never, row.ended_by is not None, () if never else tuple(_noted(row)),
+                row.id,
+                "order" if is_order else "holding",
+                row.person_id,
+                names.shown(row.person_id, then),
+                row.position,
+                description,
+                row.valid_from,
+                row.valid_to,
+                not is_over and row.valid_from <= read.now,
+                is_over,
+                row.end_reason,
+                never_started,
+                row.ended_by is not None,
+                () if never_started else tuple(_noted(row)),
                 tuple(_by(row, author, approver, ender, names)),
             )
-        )  # fmt: skip
+        )
     return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
 
 
 def _noted(row: Holding | ActingOrder) -> Iterator[str]:
-    """Yield when days were written that lay in the past by then: up to that moment the register said otherwise."""
+    """Yield notes on dates that were entered retroactively, before which the register showed something else."""
     if bangkok_date(row.recorded_at) > bangkok_date(row.valid_from):
         yield str(_("beginning entered on %(date)s", date=short_date(row.recorded_at)))
     if row.acted_until is not None:
@@ -79,10 +90,10 @@ def _noted(row: Holding | ActingOrder) -> Iterator[str]:
 def _by(
     row: Holding | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: NamesThen
 ) -> Iterator[str]:
-    by_two = approver not in {"", author}
-    if by_two or (isinstance(row, ActingOrder) and author != SYSTEM.id):
+    has_second_approver = approver not in {"", author}
+    if has_second_approver or (isinstance(row, ActingOrder) and author != SYSTEM.id):
         yield str(_("entered by %(who)s", who=names.shown(author, row.recorded_at)))
-    if by_two:
+    if has_second_approver:
         yield f"{_('Approved by')}: {names.shown(approver, row.recorded_at)}"
     if row.ended_by is not None and row.ended_by != SYSTEM.id:
         yield str(_("ended by %(who)s", who=with_approver(names, *ender, row.ended_at)))
@@ -90,11 +101,11 @@ def _by(
 
 @dataclass(frozen=True, slots=True)
 class Corrected:
-    """A value that was corrected, as a page shows it."""
+    """A correction of the field `what`, prepared for display."""
 
     what: str
     before: str
-    after: str  # as `before`, empty where nothing is kept of it
+    after: str  # Like `before`, this is empty if the value is not stored.
     recorded_at: dt.datetime
     recorded_by: str
     reason: str
@@ -102,7 +113,7 @@ class Corrected:
 
 
 def as_corrected(rows: Sequence[Correction]) -> list[Corrected]:
-    """Return corrections as pages show them: moments as days."""
+    """Prepare corrections for display, formatting timestamps as dates."""
     return [
         Corrected(
             row.what,
@@ -117,15 +128,15 @@ def as_corrected(rows: Sequence[Correction]) -> list[Corrected]:
     ]
 
 
-def _value(what: str, kept: str | None) -> str:
-    """Return a value of the register in words; empty where it is not known any more."""
-    if kept is None or what in UNTOLD:
+def _value(field_name: str, stored: str | None) -> str:
+    """Format a stored value of the register, or return "" if it is no longer known."""
+    if stored is None or field_name in UNTOLD:
         return ""
-    if what == "owes_data":
-        return str(_("yes") if kept == str(True) else _("no"))
-    if what == "sector":
-        return str(labels.SECTORS.get(kept) or _("not invited"))
-    if what not in _MOMENTS or not kept:
-        return kept or "–"
-    moment = dt.datetime.fromisoformat(kept)
-    return long_date(moment - dt.timedelta(microseconds=1) if what in _ENDS else moment)
+    if field_name == "owes_data":
+        return str(_("yes") if stored == str(True) else _("no"))
+    if field_name == "sector":
+        return str(labels.SECTORS.get(stored) or _("not invited"))
+    if field_name not in _MOMENTS or not stored:
+        return stored or "–"
+    moment = dt.datetime.fromisoformat(stored)
+    return long_date(moment - dt.timedelta(microseconds=1) if field_name in _ENDS else moment)

@@ -1,4 +1,4 @@
-"""Positions that nobody holds or acts in, today or from a coming day on, with the way to fill them."""
+"""The page that lists positions without a holder or substitute, today or on a future day, with links to fill them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ MONTHS_AHEAD: Final = 12
 @blueprint.get("/offices/<unit>/vacancies")
 @signed_in
 def vacant(unit: str) -> str:
-    """Show the vacant positions of a unit and of what lies in it, on a day; who opens cycles sees those of all."""
+    """Show the vacancies in a unit and its sub-units on a day. Users who open cycles can see those of every unit."""
     with reading() as read:
         opens_cycles = may("start", current_user.actor.groups)
         area = (
@@ -39,37 +39,37 @@ def vacant(unit: str) -> str:
             if opens_cycles or is_own_planner(read.session, current_user.actor.groups)
             else headed(read, unit)
         )
-        on = _day(read)
-        at = max(begins(on), read.now)
-        places = places_of(read.session, unit, at)
-        ahead = at > read.now
-        counts = count_vacancies(read.session, places, at, ahead=ahead)
-        part = offset_page("page", sum(counts.values()))
-        found = vacancies(read.session, places, at, ahead=ahead, limit=PAGE_SIZE, skip=part.offset)
-        staffs = POLICY.staffing(read.session, current_user.actor, read.now)
+        day = _day(read)
+        moment = max(begins(day), read.now)
+        places = places_of(read.session, unit, moment)
+        is_future = moment > read.now
+        counts = count_vacancies(read.session, places, moment, ahead=is_future)
+        page = offset_page("page", sum(counts.values()))
+        vacant_positions = vacancies(read.session, places, moment, ahead=is_future, limit=PAGE_SIZE, skip=page.offset)
+        may_staff = POLICY.staffing(read.session, current_user.actor, read.now)
         return render_template(
             "staffing/vacancies.html",
             area=unit,
             area_name=unit_name(area, language=language()),
-            on=on,
-            today=on <= bangkok_date(read.now),
+            on=day,
+            today=day <= bangkok_date(read.now),
             days=_days(read),
             choosing=served_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
-            found=found,
-            part=part,
-            titles=directory().group_titles(read.session, [one.position for one in found]),
-            may={one.position for one in found if staffs(one.position)},
+            found=vacant_positions,
+            part=page,
+            titles=directory().group_titles(read.session, [vacancy.position for vacancy in vacant_positions]),
+            may={vacancy.position for vacancy in vacant_positions if may_staff(vacancy.position)},
         )
 
 
 def _day(read: Reading) -> dt.date:
     today = bangkok_date(read.now)
-    asked = request.args.get("on", "")
-    return next((day for day, _words in _days(read) if day.isoformat() == asked), today)
+    requested = request.args.get("on", "")
+    return next((day for day, _label in _days(read) if day.isoformat() == requested), today)
 
 
 def _days(read: Reading) -> list[tuple[dt.date, str]]:
-    """Return the days that can be chosen: today, and the first of the months that come."""
+    """Return the selectable days, which are today and the first day of each coming month."""
     day = bangkok_date(read.now)
     days = [(day, str(_("today")))]
     for _month in range(MONTHS_AHEAD):

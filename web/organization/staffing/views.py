@@ -45,62 +45,64 @@ from workflows.plans.queries.acting_steps import DoneByOrder, count_done_by_orde
 LONGEST_PERSON: Final = 64
 
 MOST_NAMES: Final = 5
-"""Of those who are in a position now, as the list of positions names them."""
+"""The maximum number of current holders that the list names for each position."""
 LONGEST_ID: Final = 19
 blueprint = Blueprint("staffing", __name__)
 
 
 @dataclass(frozen=True, slots=True)
 class DoneLine:
-    """A step with its plan, who did it, and by which order."""
+    """A step that a substitute completed, with its plan and the acting order."""
 
     step: DoneByOrder
-    subject: Subject | None  # none that the reader sees
+    subject: Subject | None  # None if the user cannot see the subject.
     who: str
     order: str
-    for_whom: str  # where a colleague did it, who needs no order
+    for_whom: str  # Set if a colleague covered an absence, which needs no order.
 
 
 def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Page]:
-    """Return the page of that list which the address asks for."""
-    part = offset_page("done", count_done_by_order(read.session, position))
-    if not part.total:
-        return (), part
-    steps = done_by_order(read.session, position, limit=PAGE_SIZE, skip=part.offset)
-    subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
-    names = directory().names_then(read.session, {one.actor for one in steps})
-    orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
-    away = substitutions(read, [one.task_id for one in steps])
+    """Return the requested page of the steps that substitutes completed in a position."""
+    pagination = offset_page("done", count_done_by_order(read.session, position))
+    if not pagination.total:
+        return (), pagination
+    steps = done_by_order(read.session, position, limit=PAGE_SIZE, skip=pagination.offset)
+    subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps}))
+    names = directory().names_then(read.session, {step.actor for step in steps})
+    orders = {
+        capacity: directory().capacity_title(read.session, capacity) for capacity in {step.capacity for step in steps}
+    }
+    absences = substitutions(read, [step.task_id for step in steps])
     lines = [
         DoneLine(
             one,
             subjects.get(one.business_key),
             names.shown(one.actor, one.at),
             orders[one.capacity],
-            away.get(one.task_id, ""),
+            absences.get(one.task_id, ""),
         )
         for one in steps
     ]
-    return lines, part
+    return lines, pagination
 
 
-def position_page(read: Reading, position: str, refused: Mapping[str, StaffingForm] | None = None) -> str:
-    """Return the page of a position. `refused` holds the form that was refused, by its act."""
-    refused = refused or {}
-    part = offset_page("page", count_terms(read.session, position))
-    terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=part.offset))
-    may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
+def position_page(read: Reading, position: str, rejected_forms: Mapping[str, StaffingForm] | None = None) -> str:
+    """Render the page of a position. `rejected_forms` holds a form with errors, keyed by its action."""
+    rejected_forms = rejected_forms or {}
+    pagination = offset_page("page", count_terms(read.session, position))
+    terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=pagination.offset))
+    may_appoint, (substitute_steps, steps_pagination) = may_staff(read, position), done_by_others(read, position)
     holders = holders_at(read.session, position, read.now)
-    which, rules = request.form.get("which", ""), own_rules(read)
+    term_key, rules = request.form.get("which", ""), own_rules(read)
     return render_template(
         "staffing/position.html",
         position=position,
         title=directory().group_title(read.session, position),
         terms=terms,
-        part=part,
+        part=pagination,
         sole=role_of(split_group(position)[0]).sole,
-        done=done,
-        done_part=done_part,
+        done=substitute_steps,
+        done_part=steps_pagination,
         may_appoint=may_appoint,
         outside={
             "appoint": bool(rules.actions(begins=[position])),
@@ -111,17 +113,17 @@ def position_page(read: Reading, position: str, refused: Mapping[str, StaffingFo
         may_order=may_staff(read, position, delegating=True),
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
-        appointing=refused.get("appoint") or AppointmentForm(read, position, _chosen(read)),
-        ordering=refused.get("order") or ActingOrderForm(read, position),
-        ending=refused.get("end"),
-        failed=next(iter(refused), ""),
-        which=which,
-        too_late="end" in refused and all(term.over for term in terms if which == f"{term.act}:{term.id}"),
+        appointing=rejected_forms.get("appoint") or AppointmentForm(read, position, _chosen(read)),
+        ordering=rejected_forms.get("order") or ActingOrderForm(read, position),
+        ending=rejected_forms.get("end"),
+        failed=next(iter(rejected_forms), ""),
+        which=term_key,
+        too_late="end" in rejected_forms and all(term.over for term in terms if term_key == f"{term.act}:{term.id}"),
     )
 
 
 def _chosen(read: Reading) -> str | None:
-    """Return who is to be appointed, where a link names somebody of the register."""
+    """Return the registered person whom the URL proposes for appointment, if any."""
     person = request.args.get("appoint", "")[:LONGEST_PERSON]
     return person if person in directory().names_of(read.session, [person]) else None
 
@@ -129,20 +131,27 @@ def _chosen(read: Reading) -> str | None:
 @blueprint.get("/positions")
 @signed_in
 def index() -> str:
-    """Show the positions of an office with those who are in them; administrators choose any office."""
+    """Show the positions of an office with their holders. Administrators can choose any office."""
     with reading() as read:
         home = current_user.capacity.unit if current_user.capacity else ""
         reads_all = POLICY.audits(read.session, current_user.actor, read.now) or heads_country(read)
         unit = request.args.get("unit", "") if reads_all else ""
         unit = unit or home or NATION
-        inside = select(Unit.code).where(Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES))
-        here = or_(Position.unit == unit, Position.unit.in_(inside)) & offered_positions(read.session, read.now)
-        part = offset_page("page", read.session.scalar(select(func.count()).select_from(Position).where(here)) or 0)
-        page = select(Position.code).where(here).order_by(Position.unit, Position.code)  # the unit's own come first
-        codes = read.session.scalars(page.offset(part.offset).limit(PAGE_SIZE)).all()
-        here_now, counts = present_in(read.session, codes, read.now, most=MOST_NAMES)
+        sub_offices = select(Unit.code).where(
+            Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES)
+        )
+        in_scope = or_(Position.unit == unit, Position.unit.in_(sub_offices)) & offered_positions(
+            read.session, read.now
+        )
+        pagination = offset_page(
+            "page", read.session.scalar(select(func.count()).select_from(Position).where(in_scope)) or 0
+        )
+        # The unit's positions sort first.
+        query = select(Position.code).where(in_scope).order_by(Position.unit, Position.code)
+        codes = read.session.scalars(query.offset(pagination.offset).limit(PAGE_SIZE)).all()
+        current_terms, counts = present_in(read.session, codes, read.now, most=MOST_NAMES)
         terms: dict[str, list[Term]] = {}
-        for term in as_terms(read, here_now):
+        for term in as_terms(read, current_terms):
             terms.setdefault(term.position, []).append(term)
         roles = list(present_names().roles)
         return render_template(
@@ -153,7 +162,7 @@ def index() -> str:
             positions=sorted(codes, key=lambda code: (code.partition("@")[2], roles.index(code.partition("@")[0]))),
             terms=terms,
             counts=counts,
-            part=part,
+            part=pagination,
             may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
             lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
             runs=POLICY.heads(read.session, unit, current_user.actor, read.now),
@@ -164,7 +173,7 @@ def index() -> str:
 @blueprint.get("/positions/<position>")
 @signed_in
 def show(position: str) -> str:
-    """Show who holds a position and acts in it, now, later and before, with the forms for changing it."""
+    """Show the current, future and past holders and substitutes of a position, with the forms to change them."""
     with reading() as read:
         check_position(read, position, only_reads=True)
         return position_page(read, position)
@@ -173,41 +182,41 @@ def show(position: str) -> str:
 @blueprint.post("/positions/<position>")
 @signed_in
 def change(position: str) -> str | tuple[str, int] | Response:
-    """Appoint somebody, let somebody act by order, or let either end."""
-    act = _act(request.form)
+    """Add an appointment or an acting order, or end one."""
+    action = _act(request.form)
     with reading() as read:
         check_position(read, position)
-        if act in {"appoint", "order"} and not may_staff(read, position, delegating=act == "order"):
+        if action in {"appoint", "order"} and not may_staff(read, position, delegating=action == "order"):
             abort(403)
         form = _form(read, position, request.form) or abort(404)
     if not form.save():
         with reading() as read:
-            return position_page(read, position, {act: form}), form.status
+            return position_page(read, position, {action: form}), form.status
     if request.form.get("from") == "away":
         return redirect(url_for("staffing.away"), code=303)
     return redirect(url_for("staffing.show", position=position), code=303)
 
 
 @converts("staffing.change")
-def _stored_change(uow: UnitOfWork, sent: StoredForm) -> StaffingCommand[Any]:
-    if (form := _form(uow, sent.arguments["position"], sent.fields)) is None:
+def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
+    if (form := _form(uow, stored_form.arguments["position"], stored_form.fields)) is None:
         raise RequestOutdated
-    return fill_from_stored(uow, form, sent.form).command()
+    return fill_from_stored(uow, form, stored_form.form).command()
 
 
 def _act(form: Mapping[str, str]) -> str:
     return form["act"] if form.get("act") in {"appoint", "order"} else "end"
 
 
-def _form(read: Reading, position: str, sent: Mapping[str, str]) -> StaffingForm | None:
+def _form(read: Reading, position: str, submitted: Mapping[str, str]) -> StaffingForm | None:
     """Return the form that was sent, or None if it names a term that this position does not have."""
-    if _act(sent) == "appoint":
+    if _act(submitted) == "appoint":
         return AppointmentForm(read, position)
-    if _act(sent) == "order":
+    if _act(submitted) == "order":
         return ActingOrderForm(read, position)
-    what, _colon, number = sent.get("which", "").partition(":")
+    term_kind, _colon, number = submitted.get("which", "").partition(":")
     key = int(number) if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID else 0
-    term = read.session.get(Holding, key) if what == "holding" else read.session.get(ActingOrder, key)
+    term = read.session.get(Holding, key) if term_kind == "holding" else read.session.get(ActingOrder, key)
     return EndTermForm(term) if term is not None and term.position == position else None
 
 

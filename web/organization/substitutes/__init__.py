@@ -1,4 +1,4 @@
-"""Who may act for whom: administrators look the table up and change it, from a day on."""
+"""The pages on which administrators view the table of who may act for whom, and change it from a given day."""
 
 from __future__ import annotations
 

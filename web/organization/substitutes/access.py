@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The rows of the access table for this package's routes."""
 
 from __future__ import annotations
 
@@ -19,4 +19,4 @@ ROUTES: Final = under(
     Route("GET", "substitutes.index", _l("Who may act for whom"), page_lines(OVERSEERS)),
     Route("GET", "substitutes.show", _l("Who may act for a role"), managed_lines(who=OVERSEERS)),
     Route("POST", "substitutes.change", _l("Change who may act for a role"), managed_lines()),
-)  # fmt: skip
+)

@@ -1,4 +1,4 @@
-"""The pages of who may act for whom: the table, and the rule for one role with what stood there before."""
+"""The pages that show which roles may act for which, and edit the rule for one role beside its history."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ _WAYS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """Who may act for a role, in words; `start` is when that begins, where it is to come or was changed."""
+    """The names of the roles that may act for a role. `start` is when a saved or future rule takes effect."""
 
     role: str
     name: str
@@ -81,7 +81,7 @@ class Said:
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """Who may act for a role today. `newest` is the id of its newest rule, which may begin later."""
+    """The roles that may act for a role today. `newest` is the ID of its newest rule, which may begin later."""
 
     role: str
     able: Substitutes
@@ -108,21 +108,22 @@ class RuleForm(EditForm[Rule]):
         super().__init__(_rule(read, role), {"start": bangkok_date(read.now)})
         declared = self.fields
         self.fields = {}
-        for other in self.others:
-            self.add(other, Choice(role_words(other), _WAYS))
+        for other_role in self.others:
+            self.add(other_role, Choice(role_words(other_role), _WAYS))
         self.fields |= declared
 
     def command(self, seen: int | None) -> ChangeSubstitutes:
-        """Return the command for a valid form. Without `seen`, the form's versions vouch for the newest rule."""
+        """Return the command for a valid form. Without `seen`, the form's own version check covers the newest rule."""
         office, above = (
-            tuple(other for other in self.others if self.values[other] == way) for way in (May.OFFICE, May.ABOVE)
+            tuple(other_role for other_role in self.others if self.values[other_role] == eligibility)
+            for eligibility in (May.OFFICE, May.ABOVE)
         )
         newest = self.record.newest if seen is None else seen
         return ChangeSubstitutes(self.record.role, Substitutes(office, above), self.start, newest, self.reason)
 
     @override
     def values_of(self, rule: Rule, /) -> Mapping[str, object]:
-        return {other: _may(rule.able, other) for other in self.others}
+        return {other_role: _may(rule.able, other_role) for other_role in self.others}
 
     @override
     def state_of(self, rule: Rule, /) -> object:
@@ -146,19 +147,20 @@ class RuleForm(EditForm[Rule]):
 @blueprint.get("")
 @oversees
 def index() -> str:
-    """Show who may act for whom, now and by changes that are to come."""
+    """Show who may act for whom, both now and after upcoming changes."""
     with reading() as read:
-        now = [
-            _said(role, able) for role, able in substitutes_at(read.session, present_names().roles, read.now).items()
+        current = [
+            _said(role, substitutes)
+            for role, substitutes in substitutes_at(read.session, present_names().roles, read.now).items()
         ]
-        later = changes_after(read.session, present_names().roles, read.now)
-    return render_template("substitutes/index.html", now=now, later=[_said_of(rule) for rule in later])
+        upcoming = changes_after(read.session, present_names().roles, read.now)
+    return render_template("substitutes/index.html", now=current, later=[_said_of(rule) for rule in upcoming])
 
 
 @blueprint.get("/<role>")
 @oversees
 def show(role: str) -> str:
-    """Show who may act for a role, for changing it, with what stood there before."""
+    """Show the form for a role's rule, together with its earlier rules."""
     _check(role)
     with reading() as read:
         return _page(read, RuleForm(read, role))
@@ -167,7 +169,7 @@ def show(role: str) -> str:
 @blueprint.post("/<role>")
 @requires_role(ADMINISTRATOR)
 def change(role: str) -> Response | tuple[str, int]:
-    """Say who may act for a role from a day on."""
+    """Save who may act for a role from a given day."""
     _check(role)
     with reading() as read:
         form = RuleForm(read, role)
@@ -184,8 +186,10 @@ def change(role: str) -> Response | tuple[str, int]:
 
 
 @converts("substitutes.change")
-def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeSubstitutes:
-    return fill_from_stored(read, RuleForm(read, sent.arguments["role"]), sent.form).command(sent.number("seen"))
+def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeSubstitutes:
+    return fill_from_stored(read, RuleForm(read, stored_form.arguments["role"]), stored_form.form).command(
+        stored_form.number("seen")
+    )
 
 
 def _rule(read: Reading, role: str) -> Rule:
@@ -214,12 +218,14 @@ def _check(role: str) -> None:
         abort(404)
 
 
-def _may(able: Substitutes, other: str) -> May:
-    return May.OFFICE if other in able.office else May.ABOVE if other in able.above else May.NOT
+def _may(substitutes: Substitutes, other_role: str) -> May:
+    return May.OFFICE if other_role in substitutes.office else May.ABOVE if other_role in substitutes.above else May.NOT
 
 
-def _said(role: str, able: Substitutes, start: dt.datetime | None = None) -> Said:
-    office, above = ([role_words(other) for other in others] for others in (able.office, able.above))
+def _said(role: str, substitutes: Substitutes, start: dt.datetime | None = None) -> Said:
+    office, above = (
+        [role_words(other_role) for other_role in others] for others in (substitutes.office, substitutes.above)
+    )
     return Said(role, role_words(role), [str(_("other holders of this position")), *office], above, start)
 
 

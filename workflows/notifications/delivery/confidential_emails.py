@@ -1,6 +1,6 @@
-"""Letters that enclose what only their reader may see, such as a link to an account: by mail, at once, at any hour.
+"""Queues emails with confidential content, such as an account link. They are sent immediately, at any hour.
 
-What is enclosed stands in the delivery, sealed, and is taken out as soon as the letter has left or never will.
+The content is stored encrypted in the delivery, and is deleted once the email is sent or abandoned.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _N: Final = Notification.__table__.c
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Enclosed:
-    """A letter to one person; `enclosed` is sealed by whoever writes and opened by whoever sends."""
+    """An email to one person. The caller encrypts `enclosed`, and the worker that sends the email decrypts it."""
 
     person_id: str
     kind: MessageKind
@@ -35,33 +35,33 @@ class Enclosed:
 
 
 def purpose_of(person_id: str) -> str:
-    """Return what is enclosed to a person is sealed for: in a letter to somebody else it does not open."""
+    """Return the encryption purpose for a recipient, so that the content cannot be decrypted for anyone else."""
     return f"letter to {person_id}"
 
 
-def send_enclosed(session: Session, letters: Sequence[Enclosed], *, now: dt.datetime) -> None:
-    """Let letters leave, each in place of an earlier one of its kind; in the person's list they stand as read."""
-    if not letters:
+def send_enclosed(session: Session, emails: Sequence[Enclosed], *, now: dt.datetime) -> None:
+    """Queue emails that supersede abandoned ones of the same kind. Their notifications are stored as read."""
+    if not emails:
         return
-    key = f"letter:{uuid.uuid4()}"  # each is told, also where another one was a moment ago
-    told = [
+    key = f"letter:{uuid.uuid4()}"  # A unique key, so that a repeated email is not deduplicated.
+    notification_rows = [
         {
-            "person_id": letter.person_id,
-            "kind": str(letter.kind),
+            "person_id": email.person_id,
+            "kind": str(email.kind),
             "key": key,
-            "facts": json.dumps(dict(letter.facts), ensure_ascii=False),
+            "facts": json.dumps(dict(email.facts), ensure_ascii=False),
             "created_at": now,
             "read_at": now,
         }
-        for letter in letters
+        for email in emails
     ]
-    numbers = {(row.person_id, row.kind): row.id for row in session.execute(_TELL, told)}
-    leaving = [
+    notification_ids = {(row.person_id, row.kind): row.id for row in session.execute(_TELL, notification_rows)}
+    delivery_rows = [
         {
-            "notification_id": numbers[letter.person_id, str(letter.kind)],
-            "person_id": letter.person_id,
+            "notification_id": notification_ids[email.person_id, str(email.kind)],
+            "person_id": email.person_id,
             "channel": str(Channel.EMAIL),
-            "kind": str(letter.kind),
+            "kind": str(email.kind),
             "state": str(DeliveryState.WAITING),
             "digest": False,
             "created_at": now,
@@ -69,18 +69,21 @@ def send_enclosed(session: Session, letters: Sequence[Enclosed], *, now: dt.date
             "attempts": 0,
             "trouble": "",
             "texts": "",
-            "enclosed": letter.enclosed,
+            "enclosed": email.enclosed,
         }
-        for letter in letters
+        for email in emails
     ]
-    session.execute(insert(Delivery), leaving)
-    again = (_D.person_id.in_({each.person_id for each in letters}), _D.kind.in_({str(each.kind) for each in letters}))
-    lost = update(Delivery).where(_D.state == str(DeliveryState.DEAD), *again)
-    session.execute(lost.values(state=str(DeliveryState.REPEATED)))
+    session.execute(insert(Delivery), delivery_rows)
+    same_recipients_and_kinds = (
+        _D.person_id.in_({email.person_id for email in emails}),
+        _D.kind.in_({str(email.kind) for email in emails}),
+    )
+    update_abandoned = update(Delivery).where(_D.state == str(DeliveryState.DEAD), *same_recipients_and_kinds)
+    session.execute(update_abandoned.values(state=str(DeliveryState.REPEATED)))
 
 
 def take_back_enclosed(session: Session, persons: Collection[str], kind: MessageKind) -> None:
-    """Let letters of a kind that are still on their way not leave: what they enclose opens nothing any more."""
+    """Cancel the queued emails of one kind, because their links are no longer valid."""
     waiting = (WAITING, _D.state == str(DeliveryState.WAITING), _D.kind == str(kind), _D.person_id.in_(set(persons)))
     dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "enclosed": None, "trouble": "replaced"}
     session.execute(update(Delivery).where(*waiting).values(**dropped))

@@ -1,8 +1,8 @@
-"""Hands out what is to leave, each to one sender at a time, and notes what became of it.
+"""Leases queued deliveries to one sender at a time, and records the results.
 
-Nothing here talks to anybody: `take` packs and lends parcels for a while in a short transaction, the sender works
-outside of any, and `sent` or `put_off` note it in another. A sender that dies leaves its parcels to the next when the
-time is over; a parcel keeps its key, by which the other side can recognise that it has it already.
+This module does no network I/O. `take` packs and leases parcels in a short transaction, the sender works outside any
+transaction, and `sent` or `put_off` records the result in a new one. If a sender crashes, another takes over when the
+lease expires. A parcel keeps its key, so that the receiving service can detect a duplicate.
 """
 
 from __future__ import annotations
@@ -28,15 +28,15 @@ from workflows.notifications.preferences import Wishes, read_wishes
 from workflows.notifications.states import DeliveryState
 
 LEASE: Final = dt.timedelta(minutes=10)
-"""For how long a parcel belongs to who has taken it."""
+"""How long a parcel is reserved for the sender that leased it."""
 
 TOO_OLD: Final = dt.timedelta(days=5)
-"""What did not arrive for so long is a dead letter: news of last week help nobody (RFC 5321, 4.5.4.1, asks for four to
-five days)."""
+"""A delivery that fails for this long is abandoned as stale. RFC 5321, 4.5.4.1, asks for four to five days."""
 
 _LONGEST_WAIT: Final = dt.timedelta(hours=1)
-_KEYS: Final = uuid.UUID("6e0b5a52-3d3a-4e0e-9d53-6f1f3c0c7f11")  # any constant: keys of parcels are made under it
-# Packing looks at what others have packed; any constant number, ends with the transaction.
+_KEYS: Final = uuid.UUID("6e0b5a52-3d3a-4e0e-9d53-6f1f3c0c7f11")  # An arbitrary namespace for parcel keys.
+# Packing depends on what other workers have packed, so it is serialised. The lock ID is arbitrary, and the lock is
+# released when the transaction ends.
 _ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170003)")
 
 _D: Final = Delivery.__table__.c
@@ -45,35 +45,34 @@ _DROPPED: Final = {"state": str(DeliveryState.DROPPED), "due_at": None, "enclose
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Parcel:
-    """What leaves as one: a message, or the digest of a morning."""
+    """One or more notifications that are sent as a single message, such as a morning digest."""
 
     id: int
-    key: uuid.UUID  # the same with every attempt
+    key: uuid.UUID  # Stays the same for every attempt.
     person: str
     channel: Channel
     language: str
     digest: bool
-    attempts: int  # with this one
-    since: dt.datetime  # when it was to leave first
-    until: dt.datetime  # when it may go to another sender
+    attempts: int  # Includes the current attempt.
+    since: dt.datetime  # When the parcel was first due to be sent.
+    until: dt.datetime  # When the lease expires.
     messages: tuple[Message, ...]  # the oldest first
-    enclosed: str = ""  # what only the letter may say, sealed
-    taken_by: frozenset[int] = frozenset()  # of several addresses of the person, those that have it already
+    enclosed: str = ""  # Encrypted content that may appear only in the email.
+    taken_by: frozenset[int] = frozenset()  # IDs of the recipient's addresses that have already received it.
 
 
 def earliest(session: Session, channel: Channel) -> dt.datetime | None:
-    """Return when something is to leave next by a channel."""
-    found: dt.datetime | None = session.scalar(select(func.min(_D.due_at)).where(WAITING, _D.channel == str(channel)))
-    return found
+    """Return when the next delivery on a channel is due."""
+    due_at: dt.datetime | None = session.scalar(select(func.min(_D.due_at)).where(WAITING, _D.channel == str(channel)))
+    return due_at
 
 
 def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 20) -> list[Parcel]:
-    """Pack what is due and lend it until `now` + `LEASE`, the earliest first; of many, about `limit` at once.
+    """Pack about `limit` due deliveries, the earliest first, and lease the parcels until `now` + `LEASE`.
 
-    A digest leaves on working days of its person's unit, once a day; else it waits for the next morning. New tasks
-    leave together, reminders and events not at night or on a day off.
-    What an outage left behind does not leave in its person's quiet hours either; only what somebody
-    sends once more does.
+    A digest is sent once on each working day of the recipient's unit, and otherwise waits for the next morning. New
+    tasks are sent together. Reminders and events are not sent at night or on non-working days. Quiet hours also apply
+    to the backlog after an outage, but not to manual resends or account emails.
     """
     if session.connection().dialect.name == "postgresql":
         session.execute(_ONE_AT_A_TIME)
@@ -83,22 +82,28 @@ def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 2
         .order_by(_D.due_at, _D.id)
         .limit(limit)
     ).all()
-    wishes = _wishes(session, {row.person_id for row in due})
-    of_work = {row.id: row.person_id for row in due if _keeps_office_hours(row)}
-    resting = let_rest(session, channel, {person: wishes[person] for person in of_work.values()}, now)
-    due = [row for row in due if of_work.get(row.id) not in resting]
-    asleep = let_sleep(session, channel, wishes, now)
-    due = [row for row in due if row.asked_by is not None or row.kind in OF_ACCOUNTS or row.person_id not in asleep]
-    single = [row.id for row in due if _leaves_alone(row)]
-    if single:
-        session.execute(update(Delivery).where(_D.id.in_(single)).values(parcel=_D.id, packed_at=now))
-    together = dict.fromkeys((row.person_id, row.digest) for row in due if row.parcel is None and row.id not in single)
+    preferences = _wishes(session, {row.person_id for row in due})
+    office_hour_recipients = {row.id: row.person_id for row in due if _keeps_office_hours(row)}
+    off_work = let_rest(
+        session, channel, {person: preferences[person] for person in office_hour_recipients.values()}, now
+    )
+    due = [row for row in due if office_hour_recipients.get(row.id) not in off_work]
+    in_quiet_hours = let_sleep(session, channel, preferences, now)
+    due = [
+        row for row in due if row.asked_by is not None or row.kind in OF_ACCOUNTS or row.person_id not in in_quiet_hours
+    ]
+    single_ids = [row.id for row in due if _leaves_alone(row)]
+    if single_ids:
+        session.execute(update(Delivery).where(_D.id.in_(single_ids)).values(parcel=_D.id, packed_at=now))
+    groups = dict.fromkeys(
+        (row.person_id, row.digest) for row in due if row.parcel is None and row.id not in single_ids
+    )
     packed = {
         (person, digest): (pack_digest if digest else pack_new_tasks)(session, channel, person, now)
-        for person, digest in together
+        for person, digest in groups
     }
-    parcels = (row.parcel or (row.id if row.id in single else packed[row.person_id, row.digest]) for row in due)
-    return _lend(session, [parcel for parcel in dict.fromkeys(parcels) if parcel is not None], wishes, now)
+    parcels = (row.parcel or (row.id if row.id in single_ids else packed[row.person_id, row.digest]) for row in due)
+    return _lend(session, [parcel for parcel in dict.fromkeys(parcels) if parcel is not None], preferences, now)
 
 
 def _keeps_office_hours(row: Any) -> bool:
@@ -110,7 +115,7 @@ def _leaves_alone(row: Any) -> bool:
 
 
 def sent(session: Session, parcel: Parcel, *, now: dt.datetime, texts: str = "") -> None:
-    """Note that the other side has taken a parcel, whoever has it in hand by now: it is with its person."""
+    """Record that a parcel was delivered, even if another sender has leased it in the meantime."""
     session.execute(
         update(Delivery)
         .where(_D.parcel == parcel.id, IS_WAITING)
@@ -127,20 +132,20 @@ def sent(session: Session, parcel: Parcel, *, now: dt.datetime, texts: str = "")
 
 
 def note_taken(session: Session, parcel: Parcel, addresses: Collection[int]) -> None:
-    """Note which addresses of a person have a parcel, before it is put off for the others: they get it once."""
-    numbers = ",".join(map(str, sorted(parcel.taken_by | set(addresses))))
-    session.execute(update(Delivery).where(_mine(parcel)).values(taken_by=numbers or None))
+    """Record which addresses have received a parcel, so that a retry for the others does not repeat it."""
+    address_ids = ",".join(map(str, sorted(parcel.taken_by | set(addresses))))
+    session.execute(update(Delivery).where(_mine(parcel)).values(taken_by=address_ids or None))
 
 
 def put_off(session: Session, parcel: Parcel, trouble: str, *, now: dt.datetime, final: bool = False) -> bool:
-    """Note what went wrong; it is tried again after a pause, for `TOO_OLD`: then it is a dead letter, and this says so.
+    """Record a failed attempt, and return whether the parcel is abandoned. Retries end after `TOO_OLD`.
 
     Args:
-        session: Where.
-        parcel: What did not leave.
-        trouble: The code of what went wrong; no words of the other side, which may name persons.
-        now: When.
-        final: Another attempt would end the same way.
+        session: The database session.
+        parcel: The parcel that could not be sent.
+        trouble: The failure code. It must not include the remote server's text, which may name people.
+        now: The current time.
+        final: Whether the failure is permanent.
     """
     is_dead = final or now - parcel.since > TOO_OLD
     values: dict[str, object] = {
@@ -154,44 +159,46 @@ def put_off(session: Session, parcel: Parcel, trouble: str, *, now: dt.datetime,
 
 
 def give_back(session: Session, parcels: Sequence[Parcel], *, at: dt.datetime, trouble: str = "") -> None:
-    """Return what nobody could be given until `at`; it counts as no attempt, and ends when it is too old.
+    """Release unsent parcels without counting an attempt. A failing parcel that is too old is abandoned.
 
     Args:
-        session: Where.
-        parcels: What was taken in vain.
-        at: When it is tried again.
-        trouble: The code of why, unless nobody had tried.
+        session: The database session.
+        parcels: The leased parcels that were not sent.
+        at: The time of the next attempt.
+        trouble: The failure code, or "" if sending was never tried.
     """
-    why = {"trouble": trouble} if trouble else {}
+    failure = {"trouble": trouble} if trouble else {}
     for parcel in parcels:
         if trouble and at - parcel.since > TOO_OLD:
             put_off(session, parcel, trouble, now=at, final=True)
         else:
-            session.execute(update(Delivery).where(_mine(parcel)).values(due_at=at, attempts=_D.attempts - 1, **why))
+            session.execute(
+                update(Delivery).where(_mine(parcel)).values(due_at=at, attempts=_D.attempts - 1, **failure)
+            )
 
 
 def wait(session: Session, parcel: Parcel, trouble: str, *, now: dt.datetime) -> None:
-    """Note that a person's own address cannot be reached: no attempt; it waits as long again as it has waited."""
+    """Postpone a parcel for an unreachable address by as long as it has already waited, counting no attempt."""
     pause = min(max(now - parcel.since, DEFAULT_BACKOFF.first), _LONGEST_WAIT)
     give_back(session, [parcel], at=now + pause, trouble=trouble)
 
 
 def hold(session: Session, parcel: Parcel, *, until: dt.datetime) -> Parcel | None:
-    """Keep a parcel for longer, because handing it over may take so long; None where another sender has it by now."""
-    held = session.connection().execute(update(Delivery).where(_mine(parcel)).values(due_at=until))
-    return replace(parcel, until=until) if held.rowcount else None
+    """Extend the lease for a slow delivery. Return None if another sender has leased the parcel by now."""
+    result = session.connection().execute(update(Delivery).where(_mine(parcel)).values(due_at=until))
+    return replace(parcel, until=until) if result.rowcount else None
 
 
 def drop(session: Session, parcel: Parcel, reason: str) -> None:
-    """Note that a parcel is not wanted any more: its person has left, or closed this channel."""
+    """Cancel a parcel, for example because the recipient has left or has removed this channel."""
     values = {**_DROPPED, "trouble": reason}
     session.execute(update(Delivery).where(_mine(parcel)).values(**values))
 
 
 def close_channel(session: Session, channel: Channel, *, now: dt.datetime) -> int:
-    """Drop what is due by a channel that this installation does not offer; returns how much.
+    """Drop the due deliveries of a channel that this installation does not offer, and return their number.
 
-    It would else leave in a heap on the day on which the channel is set up.
+    Otherwise they would all be sent at once when the channel is configured.
     """
     due = and_(IS_WAITING, _D.channel == str(channel), _D.due_at <= now)
     values = {**_DROPPED, "trouble": "channel_off"}
@@ -199,42 +206,47 @@ def close_channel(session: Session, channel: Channel, *, now: dt.datetime) -> in
 
 
 def _mine(parcel: Parcel) -> Any:
+    """Return the condition for the parcel's rows while this sender's lease is still the current one."""
     return and_(_D.parcel == parcel.id, IS_WAITING, _D.due_at == parcel.until)
 
 
 def _wishes(session: Session, persons: Collection[str]) -> dict[str, Wishes]:
-    chosen = {
+    stored = {
         row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(persons)))
     }
-    return {person: read_wishes(chosen.get(person)) for person in persons}
+    return {person: read_wishes(stored.get(person)) for person in persons}
 
 
-def _lend(session: Session, parcels: Sequence[int], wishes: Mapping[str, Wishes], now: dt.datetime) -> list[Parcel]:
+def _lend(
+    session: Session, parcels: Sequence[int], preferences: Mapping[str, Wishes], now: dt.datetime
+) -> list[Parcel]:
     if not parcels:
         return []
     until = now + LEASE
-    mine = and_(_D.parcel.in_(parcels), IS_WAITING)
-    session.execute(update(Delivery).where(mine).values(due_at=until, attempts=_D.attempts + 1))
+    in_parcels = and_(_D.parcel.in_(parcels), IS_WAITING)
+    session.execute(update(Delivery).where(in_parcels).values(due_at=until, attempts=_D.attempts + 1))
     rows = session.execute(
         select(Delivery.__table__, Notification.facts, Notification.read_at)
         .join(Notification, Notification.id == Delivery.notification_id)
-        .where(mine)
+        .where(in_parcels)
         .order_by(_D.id)
     ).all()
-    inside: Mapping[int, list[Row[Any]]] = defaultdict(list)
+    rows_by_parcel: Mapping[int, list[Row[Any]]] = defaultdict(list)
     for row in rows:
-        inside[row.parcel].append(row)
-    return [_parcel(parcel, inside[parcel], wishes, until) for parcel in parcels if parcel in inside]
+        rows_by_parcel[row.parcel].append(row)
+    return [
+        _parcel(parcel, rows_by_parcel[parcel], preferences, until) for parcel in parcels if parcel in rows_by_parcel
+    ]
 
 
-def _parcel(number: int, rows: Sequence[Row[Any]], wishes: Mapping[str, Wishes], until: dt.datetime) -> Parcel:
+def _parcel(parcel_id: int, rows: Sequence[Row[Any]], preferences: Mapping[str, Wishes], until: dt.datetime) -> Parcel:
     first = rows[0]
     return Parcel(
-        id=number,
-        key=uuid.uuid5(_KEYS, f"{number}:{first.created_at.isoformat()}:{first.person_id}"),
+        id=parcel_id,
+        key=uuid.uuid5(_KEYS, f"{parcel_id}:{first.created_at.isoformat()}:{first.person_id}"),
         person=first.person_id,
         channel=Channel(first.channel),
-        language=wishes[first.person_id].language,
+        language=preferences[first.person_id].language,
         digest=first.digest,
         attempts=first.attempts,
         since=first.packed_at or first.created_at,

@@ -33,9 +33,9 @@ def reroute(session: Session, parcel: Parcel, offered: Collection[Channel], *, n
     """
     if hold(session, parcel, until=parcel.until) is None:  # another worker has taken it over
         return
-    left_too = {parcel.person for message in parcel.messages if reaches_who_left(message.kind, message.facts)}
-    reach = reach_of(session, [parcel.person], now, left_too=left_too).get(parcel.person, NOWHERE)
-    channel = next((one for one in _FALLBACKS if one in offered and one in reach.open), None)
+    include_departed = {parcel.person for message in parcel.messages if reaches_who_left(message.kind, message.facts)}
+    recipient = reach_of(session, [parcel.person], now, left_too=include_departed).get(parcel.person, NOWHERE)
+    channel = next((fallback for fallback in _FALLBACKS if fallback in offered and fallback in recipient.open), None)
     if channel is None:
         put_off(session, parcel, QUOTA_EXHAUSTED, now=now, final=True)
     else:

@@ -1,4 +1,4 @@
-"""What became of the messages that left: searched and counted by administrators, and sent once more when they ask."""
+"""The delivery log, in which administrators search and count deliveries and resend them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.notifications.states import DeliveryState
 LONGEST_PAGE: Final = 200
 _D: Final = Delivery.__table__.c
 _UNDER_WAY: Final = dt.timedelta(days=31)
-"""No message takes longer: summaries wait for the next working day, attempts end after days."""
+"""An upper bound, since digests wait only for the next working day and retries end after a few days."""
 _MOMENT: Final = dt.timedelta(microseconds=1)
 _OF_SETTINGS: Final = (
     "mail_policy",
@@ -57,55 +57,55 @@ class NothingEnclosed(DomainError):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LogFilter:
-    """What to look for; what is not given does not matter."""
+    """The criteria for searching the log. A criterion that is None matches everything."""
 
     state: DeliveryState | None = None
     channel: Channel | None = None
     persons: Collection[str] | None = None
-    day: dt.date | None = None  # on which it left; on which it was told, where it has not
+    day: dt.date | None = None  # The day of sending, or of creation if the delivery has not been sent.
 
 
 def find_deliveries(
-    session: Session, wanted: LogFilter, *, limit: int = 50, before: int | None = None
+    session: Session, criteria: LogFilter, *, limit: int = 50, before: int | None = None
 ) -> Sequence[Delivery]:
-    """Return deliveries, the newest first; `before` is the id of the last one of the page before."""
+    """Return deliveries, the newest first. `before` is the ID of the last delivery on the previous page."""
     query = select(Delivery)
-    if wanted.state is not None:
-        query = query.where(_D.state == str(wanted.state))
-    if wanted.channel is not None:
-        query = query.where(_D.channel == str(wanted.channel))
-    if wanted.persons is not None:
-        query = query.where(_D.person_id.in_(set(wanted.persons)))
-    if wanted.day is not None:
-        begin, end = (moment_of(wanted.day + dt.timedelta(days=days), dt.time.min) for days in (0, 1))
-        told = _D.created_at >= begin - _UNDER_WAY, _D.created_at < end
-        query = query.where(*told, func.coalesce(_D.sent_at, _D.created_at).between(begin, end - _MOMENT))
+    if criteria.state is not None:
+        query = query.where(_D.state == str(criteria.state))
+    if criteria.channel is not None:
+        query = query.where(_D.channel == str(criteria.channel))
+    if criteria.persons is not None:
+        query = query.where(_D.person_id.in_(set(criteria.persons)))
+    if criteria.day is not None:
+        begin, end = (moment_of(criteria.day + dt.timedelta(days=days), dt.time.min) for days in (0, 1))
+        created_in_range = _D.created_at >= begin - _UNDER_WAY, _D.created_at < end
+        query = query.where(*created_in_range, func.coalesce(_D.sent_at, _D.created_at).between(begin, end - _MOMENT))
     if before is not None:
         query = query.where(_D.id < before)
     return session.scalars(query.order_by(_D.id.desc()).limit(max(1, min(limit, LONGEST_PAGE)))).all()
 
 
 def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapping[str, object]]:
-    """Return the facts of the messages of deliveries by the message's id, none of one that is no longer kept."""
-    found: dict[int, Mapping[str, object]] = {row.notification_id: {} for row in deliveries}
-    told = session.execute(select(Notification.id, Notification.facts).where(Notification.id.in_(found)))
-    found.update((row.id, json.loads(row.facts)) for row in told)
-    return found
+    """Return the facts of the deliveries' notifications by ID. A deleted notification has empty facts."""
+    facts_by_id: dict[int, Mapping[str, object]] = {row.notification_id: {} for row in deliveries}
+    notifications = session.execute(select(Notification.id, Notification.facts).where(Notification.id.in_(facts_by_id)))
+    facts_by_id.update((row.id, json.loads(row.facts)) for row in notifications)
+    return facts_by_id
 
 
 def count_dead(session: Session) -> int:
-    """Count the messages that did not reach their person, and that nobody tries any more."""
+    """Count the abandoned deliveries, which failed and are no longer retried."""
     dead = select(func.count()).select_from(Delivery).where(_D.state == str(DeliveryState.DEAD))
     return int(session.scalar(dead) or 0)
 
 
 def trouble_of(code: str, answer: str) -> str:
-    """Return what is kept of a failure: its code, and after a space the numbers that a mail server said."""
+    """Return a failure as it is stored: its code, a space and any status codes from the mail server."""
     return f"{code} {answer}".strip()
 
 
 def refusals(session: Session) -> tuple[int, str]:
-    """Count the waiting deliveries that were refused, not merely put off (4xx), and return the trouble of one."""
+    """Count the queued deliveries that were refused rather than deferred (4xx), and return one's failure code."""
     is_refused = _D.trouble.like(trouble_of("%", "5%")) | _D.trouble.like(trouble_of("oauth_refused", "%"))
     is_refused |= _D.trouble.in_(_OF_SETTINGS)
     count, trouble = session.execute(select(func.count(), func.min(_D.trouble)).where(WAITING, is_refused)).one()
@@ -113,42 +113,44 @@ def refusals(session: Session) -> tuple[int, str]:
 
 
 def on_their_way(session: Session, now: dt.datetime) -> tuple[int, dt.datetime | None]:
-    """Count the deliveries that should have arrived, tried before or not, and tell since when the oldest."""
-    should_leave = func.coalesce(_D.packed_at, _D.due_at)
+    """Return the number of overdue deliveries, attempted or not, and when the oldest was due."""
+    first_due_at = func.coalesce(_D.packed_at, _D.due_at)
     count, oldest = session.execute(
-        select(func.count(), func.min(should_leave)).where(WAITING, should_leave <= now)
+        select(func.count(), func.min(first_due_at)).where(WAITING, first_due_at <= now)
     ).one()
     return count, oldest
 
 
 def waiting_since(session: Session, now: dt.datetime) -> dt.datetime | None:
-    """Return since when the oldest delivery that should have arrived is on its way, None where none is."""
+    """Return when the oldest overdue delivery was due, or None if there is none."""
     return on_their_way(session, now)[1]
 
 
 def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.datetime) -> int:
-    """Send a parcel once more, as a new one that leaves at once; what became of the first stays written.
+    """Resend a delivery's parcel as a new one that is due immediately. The original stays in the log.
 
-    Returns the id of the new one. A dead letter counts as taken care of from then on.
+    Return the ID of the new parcel. An abandoned original is marked as resent.
 
     Raises:
-        DeliveryNotFound: There is none.
-        StillOnItsWay: It has not ended yet.
-        NothingEnclosed: It was a letter with a link to an account.
+        DeliveryNotFound: The delivery does not exist.
+        StillOnItsWay: The delivery is still queued.
+        NothingEnclosed: The email contained an account link, which is no longer stored.
     """
-    asked = session.get(Delivery, delivery_id)
-    if asked is None:
+    delivery = session.get(Delivery, delivery_id)
+    if delivery is None:
         raise DeliveryNotFound(f"Expected a delivery, but {delivery_id} is none.", delivery=delivery_id)
-    if asked.state == DeliveryState.WAITING:
+    if delivery.state == DeliveryState.WAITING:
         raise StillOnItsWay(f"Expected a delivery that has ended, but {delivery_id} is on its way.")
-    if asked.kind in OF_ACCOUNTS:
+    if delivery.kind in OF_ACCOUNTS:
         raise NothingEnclosed(f"Expected a letter that can be sent once more, but {delivery_id} enclosed a link.")
-    parcel = asked.parcel or asked.id
-    old = session.scalars(select(Delivery).where(_D.parcel == parcel).order_by(_D.id).with_for_update()).all()
-    copy = queue_copies(session, old or [asked], Channel(asked.channel), now=now, asked_by=actor.id)
+    parcel = delivery.parcel or delivery.id
+    originals = session.scalars(select(Delivery).where(_D.parcel == parcel).order_by(_D.id).with_for_update()).all()
+    new_parcel_id = queue_copies(
+        session, originals or [delivery], Channel(delivery.channel), now=now, asked_by=actor.id
+    )
     dead = (_D.parcel == parcel, _D.state == str(DeliveryState.DEAD))
     session.execute(update(Delivery).where(*dead).values(state=str(DeliveryState.REPEATED)))
-    return copy
+    return new_parcel_id
 
 
 def queue_copies(
@@ -175,6 +177,6 @@ def queue_copies(
         }
         for row in deliveries
     ]
-    made: list[int] = sorted(session.scalars(insert(Delivery).returning(_D.id), rows))
-    session.execute(update(Delivery).where(_D.id.in_(made)).values(parcel=made[0]))
-    return made[0]
+    new_ids: list[int] = sorted(session.scalars(insert(Delivery).returning(_D.id), rows))
+    session.execute(update(Delivery).where(_D.id.in_(new_ids)).values(parcel=new_ids[0]))
+    return new_ids[0]

@@ -1,7 +1,7 @@
-"""Tasks that have come to somebody: whoever may take one, or got it from others, is told that it is there.
+"""Notifies people of tasks that they can claim or that were assigned to them.
 
-`workflows.install` plugs the listener `ArrivalKeeper` and the duty `Arrivals` into the engine: what happens to a task
-leaves a row, and a worker tells of all that is there together.
+`workflows.install` registers the listener `ArrivalKeeper` and the scheduled job `Arrivals` with the engine. The
+listener stores a row for each task event, and a worker turns the stored rows into notifications in batches.
 """
 
 from __future__ import annotations

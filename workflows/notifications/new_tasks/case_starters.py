@@ -1,4 +1,4 @@
-"""Whoever has started a matter is told when somebody else sends it back, and when it is over."""
+"""Notifies the person who started a case when someone else returns it, and when it ends."""
 
 from __future__ import annotations
 
@@ -17,57 +17,61 @@ if TYPE_CHECKING:
     from engine import HistoryEntry, Instance, Task, UnitOfWork
 
 _DONE: Final = ("task_completed",)
-_LOOKED_AT: Final = 20  # steps that may have been done since, before a worker tells of it
+_LOOKED_AT: Final = 20  # Allows for steps that are completed before the worker handles the event.
 
 
 def notices_of_matters(
     uow: UnitOfWork, events: Sequence[Row[Any]], tasks: Mapping[str, Task], *, returned_to: Collection[tuple[str, str]]
 ) -> Iterator[Notice]:
-    """Yield the messages; `returned_to` are those, by person and subject, whom a task tells that it has come back."""
+    """Yield the notices. `returned_to` holds the (person, business key) pairs already notified by a returned task."""
     for event in events:
         task = tasks.get(str(event.task_id))
         has_ended = event.kind == Happening.ENDED
         if not has_ended and not (task and is_matter(task.process_id, task.business_key) and is_back(uow, event, task)):
             continue
-        part = uow.instances.get(str(event.instance_id))
-        run = part if part.parent_id is None else uow.instances.get(part.root_id)
-        if run.started_by in {SYSTEM.id, event.actor} or (has_ended and part is not run):
+        instance = uow.instances.get(str(event.instance_id))
+        root = instance if instance.parent_id is None else uow.instances.get(instance.root_id)
+        if root.started_by in {SYSTEM.id, event.actor} or (has_ended and instance is not root):
             continue
-        if has_ended and run.ended_at is None:  # the last step was taken back
+        if has_ended and root.ended_at is None:  # The last step was undone.
             continue
-        if has_ended or (run.started_by, run.business_key) not in returned_to:
-            how = str(run.state) if has_ended else "returned"
+        if has_ended or (root.started_by, root.business_key) not in returned_to:
+            how = str(root.state) if has_ended else "returned"
             yield Notice(
-                person_id=run.started_by,
+                person_id=root.started_by,
                 kind=MessageKind.OWN_MATTER,
-                key=f"matter:{run.id}:{how}:{event.at.isoformat()}",
-                facts={"business_key": run.business_key, "as": "concerned", "how": how, **_why(uow, part, event)},
+                key=f"matter:{root.id}:{how}:{event.at.isoformat()}",
+                facts={"business_key": root.business_key, "as": "concerned", "how": how, **_why(uow, instance, event)},
                 urgent=True,
             )
 
 
 def is_back(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
-    """Tell whether somebody has chosen to return it, or, by whatever way, its first step begins anew after others."""
+    """Return whether the case was returned explicitly, or its first step has reopened after other steps."""
     if event.kind != Happening.OPENED:
         return bool(event.kind == Happening.SENT_BACK)
-    done = uow.history.of_instance(task.instance_id, limit=_LOOKED_AT, kinds=_DONE)
-    steps = [one.element_id for one in done if one.at <= event.at and int(str(one.details["task"])) < int(task.id)]
+    completions = uow.history.of_instance(task.instance_id, limit=_LOOKED_AT, kinds=_DONE)
+    steps = [
+        entry.element_id
+        for entry in completions
+        if entry.at <= event.at and int(str(entry.details["task"])) < int(task.id)
+    ]
     return steps[:1] == [task.element_id] and len(set(steps)) > 1
 
 
-def _why(uow: UnitOfWork, run: Instance, event: Row[Any]) -> dict[str, object]:
-    """Return the step that led to it with its outcome and reason; of a matter that was called off only the reason."""
-    if event.kind == Happening.ENDED and run.state == "cancelled":
-        return {"reason": run.end_reason or ""}
-    done = uow.history.latest(run.id, limit=_LOOKED_AT, kinds=_DONE)
-    last = next((one for one in done if one.at <= event.at), None)
+def _why(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[str, object]:
+    """Return the step that caused the event, with its outcome and reason. A cancelled case has only a reason."""
+    if event.kind == Happening.ENDED and instance.state == "cancelled":
+        return {"reason": instance.end_reason or ""}
+    completions = uow.history.latest(instance.id, limit=_LOOKED_AT, kinds=_DONE)
+    last = next((entry for entry in completions if entry.at <= event.at), None)
     if last is None:
         return {}
-    step = uow.deployments.process(run.definition_id).elements.get(last.element_id or "")
+    step = uow.deployments.process(instance.definition_id).elements.get(last.element_id or "")
     return {"name": step.name if step else None, "word": _word(last), "reason": last.details.get("comment", "")}
 
 
-def _word(done: HistoryEntry) -> object:
-    """Return what the outcome was called on the page."""
-    words = done.details.get("words")
-    return words.get(done.details.get("outcome")) if isinstance(words, Mapping) else None
+def _word(completion: HistoryEntry) -> object:
+    """Return the label that the outcome had on the task's page."""
+    labels = completion.details.get("words")
+    return labels.get(completion.details.get("outcome")) if isinstance(labels, Mapping) else None

@@ -1,4 +1,4 @@
-"""What a message about a task says that has come to somebody."""
+"""Builds the key and the facts of a notification about a new task."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.organization.roles import unit_of
 
 
 def key_of(task_id: str, event: int | None = None) -> str:
-    """Return the key under which people are told that a task is there; with an event, that it has come once more."""
+    """Return the notification key for a new task. With an event ID, the same task can be notified again."""
     return f"task:{task_id}" if event is None else f"task:{task_id}:{event}"
 
 
@@ -27,7 +27,7 @@ def notice(
     by: str | None = None,
     reason: str = "",
 ) -> Notice:
-    """Return what a person is told of a task; one that is due today or late does not wait for the morning."""
+    """Build the notice of a new task. It is urgent if the task is due today or overdue."""
     return Notice(
         person_id=person,
         kind=MessageKind.NEW_TASK,

@@ -1,4 +1,4 @@
-"""A run that cannot go on: administrators, who can mend it, are told at once."""
+"""Notifies administrators immediately when an incident stops a process instance."""
 
 from __future__ import annotations
 
@@ -19,25 +19,25 @@ if TYPE_CHECKING:
 
 
 def notices_of_incidents(uow: UnitOfWork, events: Sequence[Row[Any]]) -> Iterator[Notice]:
-    """Yield the messages of those that are still open: of the same trouble at the same step one an hour."""
-    found = (uow.incidents.get(int(event.detail)) for event in events if event.kind == Happening.STUCK)
-    told = dict(_told(uow, one) for one in found if one.state is IncidentState.OPEN)
-    people = sorted({one.person for one in holders_of(uow.session, ADMIN, uow.now)}) if told else []
-    for key, facts in told.items():
+    """Yield notices for incidents that are still open, at most one per hour for each error code and step."""
+    incidents = (uow.incidents.get(int(event.detail)) for event in events if event.kind == Happening.STUCK)
+    facts_by_key = dict(_told(uow, incident) for incident in incidents if incident.state is IncidentState.OPEN)
+    people = sorted({holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}) if facts_by_key else []
+    for key, facts in facts_by_key.items():
         for person in people:
             yield Notice(person_id=person, kind=MessageKind.STUCK, key=key, facts=facts, urgent=True)
 
 
 def _told(uow: UnitOfWork, incident: Incident) -> tuple[str, dict[str, object]]:
-    """Return under which key an incident is told, and what is."""
-    run = uow.instances.get(incident.instance_id) if incident.instance_id else None
-    step = uow.deployments.process(run.definition_id).elements.get(incident.element_id or "") if run else None
-    place = f"{run.process_id if run else ''}:{incident.element_id}"
-    return f"stuck:{place}:{incident.code}:{incident.created_at:%Y-%m-%dT%H}", {
+    """Return the notification key and the facts for an incident."""
+    instance = uow.instances.get(incident.instance_id) if incident.instance_id else None
+    step = uow.deployments.process(instance.definition_id).elements.get(incident.element_id or "") if instance else None
+    location = f"{instance.process_id if instance else ''}:{incident.element_id}"
+    return f"stuck:{location}:{incident.code}:{incident.created_at:%Y-%m-%dT%H}", {
         "incident": incident.id,
         "code": incident.code,
         "name": step.name if step else None,
-        "business_key": run.business_key if run else None,
+        "business_key": instance.business_key if instance else None,
         "as": "concerned",
         "group": ADMIN,
     }

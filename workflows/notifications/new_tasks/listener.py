@@ -1,4 +1,4 @@
-"""Notes what happens to tasks, in the transaction in which it does: one short row, which a worker tells of later."""
+"""Records each task event as a small row in the same transaction, for a worker to send notifications later."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _KINDS: Final[Mapping[type[engine.events.TaskEvent], Happening]] = {
 _COMES: Final = frozenset({Happening.OPENED, Happening.OFFERED, Happening.GOES_ON})
 _N: Final = Notification.__table__.c
 _PUT: Final = Prepared(insert(ArrivalEvent).inline())  # without RETURNING
-# Whoever takes, finishes or gives away a task sees at the bell at once that nothing is left to be read.
+# When a user claims, completes or reassigns a task, their notification of it is marked as read immediately.
 _KNOWS: Final = Prepared(
     update(Notification)
     .where(_N.task_id == bindparam("task"), _N.person_id == bindparam("person"), ARRIVED)
@@ -40,10 +40,10 @@ _KNOWS: Final = Prepared(
 
 
 class ArrivalKeeper:
-    """A listener of the engine: keeps what people have to be told of their tasks."""
+    """An engine listener that stores the events of which people must be notified."""
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
-        """Note one event."""
+        """Store an event if it is relevant to notifications."""
         if isinstance(event, engine.events.TaskEvent):
             _of_task(session, event, now)
         elif isinstance(event, engine.events.InstanceRepaired):
@@ -61,14 +61,14 @@ def _of_task(session: Session, event: engine.events.TaskEvent, now: dt.datetime)
         return
     task = int(event.task_id)
     _put(session, event, kind, detail, now, task=task)
-    if kind is not Happening.LOST and (loss := _taken_away(event)):
-        _put(session, event, Happening.LOST, loss, now, task=task)
+    if kind is not Happening.LOST and (removal := _taken_away(event)):
+        _put(session, event, Happening.LOST, removal, now, task=task)
     if kind not in _COMES:
         _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
 
 
 def sent_back(context: HandlerContext, reason: str, *, rejected: bool = False) -> None:
-    """Note that what a run is about was returned or rejected: whoever gets a task in this transaction is told why."""
+    """Record a return or rejection, so that tasks created in this transaction are notified with its reason."""
     kind = Happening.REJECTED if rejected else Happening.SENT_BACK
     row = _row(context.instance_id, context.actor.id, kind, reason, context.now)
     _PUT.put(context.session.connection(), row)
@@ -88,12 +88,12 @@ def _put(
 
 
 def _row(instance_id: str, actor: str, kind: Happening, detail: str, now: dt.datetime) -> Mapping[str, object]:
-    what = {"instance_id": int(instance_id), "task_id": None, "kind": str(kind), "detail": detail}
-    return {**what, "at": now, "actor": actor, "later_at": None}
+    columns = {"instance_id": int(instance_id), "task_id": None, "kind": str(kind), "detail": detail}
+    return {**columns, "at": now, "actor": actor, "later_at": None}
 
 
 def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
-    """Return what is to be noted of an event, with its detail; nothing where nobody has to know."""
+    """Return the kind and detail to store for an event. The kind is None if nobody needs to be notified."""
     kind, detail = _KINDS.get(type(event)), ""
     match event:
         case engine.events.TaskCreated(resumes=str(earlier)):
@@ -101,24 +101,24 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
         case engine.events.TaskCompleted(outcome="return"):
             kind, detail = Happening.SENT_BACK, event.comment or ""
         case engine.events.TaskCancelled(handed_on=True):
-            kind = None  # the task that goes on with it says so
+            kind = None  # The task that continues it has its own event.
         case engine.events.TaskCancelled():
             kind, detail = Happening.LOST, _loss(Loss.WITHDRAWN, event.assignee, event.reason)
         case engine.events.TaskAssigned() if (event.actor, event.reason) == (engine.SYSTEM.id, BACK_TO_AUTHOR):
-            kind = None  # its author is told that it has come back
+            kind = None  # The author is notified of the return instead.
         case engine.events.TaskAssigned():
             kind, detail = (Happening.TAKEN, "") if event.assignee == event.actor else (kind, event.reason)
         case engine.events.TaskReopened():
             detail = event.reason
         case engine.events.TaskMigrated() if not (event.candidate_groups or event.candidate_users or event.assignee):
-            pass  # it names nobody now: administrators are told
+            pass  # The task now names nobody, so administrators are notified.
         case engine.events.TaskOffered() | engine.events.TaskMigrated():
             kind, detail = (kind, ",".join(event.further_groups)) if event.further_groups else (None, "")
     return kind, detail
 
 
 def _taken_away(event: engine.events.TaskEvent) -> str:
-    """Return how somebody has lost an open task by another's act; empty where nobody has."""
+    """Return the detail for an open task that someone else took from its assignee, or "" otherwise."""
     if not isinstance(event, engine.events.TaskAssigned | engine.events.TaskReleased | engine.events.TaskMigrated):
         return ""
     if event.previous_assignee in {None, event.actor, event.assignee}:

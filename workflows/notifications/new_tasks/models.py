@@ -1,4 +1,4 @@
-"""The table of what is still to be told (arrival_event): what happened to tasks, until a worker has told of it."""
+"""The queue of task events (arrival_event) for which a worker has yet to create notifications."""
 
 from __future__ import annotations
 
@@ -10,44 +10,44 @@ from sqlalchemy.orm import Mapped
 from engine import Base
 from workflows.core.database.columns import Key, Moment, Ref, Txt
 
-# As a literal, because a partial index serves only a query that says the same words.
+# This is a literal because a partial index serves only queries that contain the same condition.
 PUT_OFF = text("later_at IS NOT NULL")
 
 
 class Happening(StrEnum):
-    """What happens to a task that somebody has to know, or need not know any more."""
+    """A kind of event that causes a notification or makes one obsolete."""
 
     OPENED = "opened"
-    OFFERED = "offered"  # to further groups: `detail` names them
-    GOES_ON = "goes_on"  # after a repair: `detail` is the earlier task that it was
+    OFFERED = "offered"  # offered to the additional groups in `detail`
+    GOES_ON = "goes_on"  # after a repair, the task continues the earlier task in `detail`
     TAKEN = "taken"
     HANDED_OVER = "handed_over"
     GIVEN_BACK = "given_back"
-    REOPENED = "reopened"  # what had ended it was taken back: `detail` says why
+    REOPENED = "reopened"  # the closing action was undone; `detail` is the reason
     OVER = "over"
-    LOST = "lost"  # it was withdrawn, or taken from who had it: `detail` says in JSON how, from whom and why
-    SENT_BACK = "sent_back"  # it is over, or a body has decided, with the outcome that something is done again
-    REJECTED = "rejected"  # a body has not approved what the run is about: what opens with it has this reason
-    REPAIRED = "repaired"  # an administrator has put the run right: what opens with it has this reason
-    ENDED = "ended"  # a matter is over
-    STUCK = "stuck"  # a run cannot go on: `detail` is the incident; where a start has failed, the run is 0
-    LED_TO = "led_to"  # opened by who may do it: they are told later, if they have not done it by then
+    LOST = "lost"  # withdrawn or taken from its assignee; `detail` is JSON with how, from whom and why
+    SENT_BACK = "sent_back"  # a task or a body's decision returned the work for changes
+    REJECTED = "rejected"  # a body rejected the instance's subject; the resulting tasks show this reason
+    REPAIRED = "repaired"  # an administrator repaired the instance; the resulting tasks show this reason
+    ENDED = "ended"  # a case has ended
+    STUCK = "stuck"  # `detail` is the incident ID; the instance ID is 0 if the start failed
+    LED_TO = "led_to"  # a candidate opened the task; they are notified later if it is still undone
 
 
 class ArrivalEvent(Base):
-    """Something that happened to a task; the row goes when those whom it concerns have been told."""
+    """A task event. The row is deleted once the people concerned have been notified."""
 
     __tablename__ = "arrival_event"
     __table_args__ = (
-        # The few that wait for a moment of their own; the others are taken in the order of their key.
+        # Covers the few deferred events. All others are processed in the order of their IDs.
         Index("ix_arrival_event_later_at", "later_at", "id", sqlite_where=PUT_OFF, postgresql_where=PUT_OFF),
     )
 
     id: Mapped[Key]
     instance_id: Mapped[Ref]
-    task_id: Mapped[Ref | None]  # None where it is about the run
+    task_id: Mapped[Ref | None]  # None if the event concerns the whole instance
     kind: Mapped[Txt]
     at: Mapped[Moment]
-    actor: Mapped[Txt]  # who did it, and is told nothing of it
+    actor: Mapped[Txt]  # the person who caused the event, who is not notified of it
     detail: Mapped[Txt]  # mostly the reason that was given
     later_at: Mapped[Moment | None]

@@ -1,7 +1,7 @@
 """The scheduled job that notifies people of their new tasks. It works in batches and notifies each person once.
 
-Whoever enters a position, or acts in it from today on, is notified of the tasks that wait there. By then at the latest,
-the holder of the position is also notified of the orders that let others act in it.
+A person who takes up a position, or starts acting in it, is notified of the tasks that are waiting there. By then at
+the latest, the holder of the position is also notified of the orders that let others act in it.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ NEWCOMER_BATCH: Final = 50
 MOST_TASKS: Final = 1_000
 _TABLES: Final = (Holding, ActingOrder)
 NEWCOMERS: Final = tuple(select(func.min(table.valid_from)).where(NEW) for table in _TABLES)
-"""The questions when somebody comes into a position next."""
+"""The queries for the next time that an appointment or acting order begins."""
 
 BATCH: Final = 200
 _E: Final = ArrivalEvent.__table__.c
@@ -43,12 +43,13 @@ _NOW: Final = select(ArrivalEvent.__table__).where(_E.later_at.is_(None)).order_
 _LATER: Final = (
     select(ArrivalEvent.__table__).where(PUT_OFF, _E.later_at <= bindparam("now")).order_by(_E.later_at, _E.id)
 )
-# What happened to one task is told in its order: by one worker at a time. Any constant; ends with the transaction.
+# The events of a task must be handled in order, so only one worker runs at a time. The lock ID is arbitrary, and the
+# lock is released when the transaction ends.
 _IS_FREE: Final = text("SELECT pg_try_advisory_xact_lock(5170004)")
 
 
 class Arrivals(TimedDuty):
-    """A duty of the engine: tells of all that has come to somebody, and of what waits for who is new in a position."""
+    """A scheduled job that notifies people of new tasks, and new position holders of waiting tasks."""
 
     next_due = _EARLIEST
 
@@ -57,7 +58,7 @@ class Arrivals(TimedDuty):
         self._returns = returns
 
     def run(self, uow: UnitOfWork) -> int:
-        """Tell of a batch of what has happened; returns of how much."""
+        """Process one batch of events, or else of new position holders, and return its size."""
         connection = uow.session.connection()
         if connection.dialect.name == "postgresql" and not connection.execute(_IS_FREE).scalar_one():
             return 0
@@ -73,25 +74,25 @@ class Arrivals(TimedDuty):
 
 
 def _due(uow: UnitOfWork) -> Sequence[Row[Any]]:
-    """Return what is to be told now, the earliest first; a reason stands with all that was opened for it."""
+    """Return the due events, the earliest first. An event with a reason stays with the tasks that it opened."""
     connection = uow.session.connection()
     events = list(connection.execute(_NOW.limit(BATCH)))
-    if len(events) == BATCH and (runs := {one.instance_id for one in events if one.kind in REASONS}):
-        events += connection.execute(_NOW.where(_E.id > events[-1].id, _E.instance_id.in_(runs)))
+    if len(events) == BATCH and (instance_ids := {event.instance_id for event in events if event.kind in REASONS}):
+        events += connection.execute(_NOW.where(_E.id > events[-1].id, _E.instance_id.in_(instance_ids)))
     return [*events, *connection.execute(_LATER.limit(BATCH), {"now": uow.now})]
 
 
 def welcome(uow: UnitOfWork) -> int:
-    """Tell a batch of those who have come; returns how many. Nobody is told of a task that they know already."""
+    """Notify a batch of new holders and substitutes of tasks that they do not know yet, and return its size."""
     begun: list[Holding | ActingOrder] = []
     for table in _TABLES:
         due = select(table).where(NEW, table.valid_from <= uow.now).order_by(table.valid_from, table.id)
         begun += uow.session.scalars(due.limit(NEWCOMER_BATCH).with_for_update(skip_locked=True))
-    here = [row for row in begun if row.valid_to is None or row.valid_to > uow.now]
-    waiting = {position: _waiting(uow, position) for position in sorted({row.position for row in here})}
+    active_terms = [row for row in begun if row.valid_to is None or row.valid_to > uow.now]
+    waiting = {position: _waiting(uow, position) for position in sorted({row.position for row in active_terms})}
     notices = [
         notice(task, row.person_id, row.position, key=key_of(task.id), how=Arrival.WAITING, now=uow.now)
-        for row in here
+        for row in active_terms
         for task in waiting[row.position]
         if not is_barred(uow, task, row.person_id)
     ]
@@ -100,18 +101,18 @@ def welcome(uow: UnitOfWork) -> int:
     uow.session.flush()
     notify(uow.session, notices, now=uow.now)
     tell_of_unsignable(uow, {task.id: task for tasks in waiting.values() for task in tasks}.values())
-    for order in _orders(uow, here):
+    for order in _orders(uow, active_terms):
         tell_of_order(uow.session, order, now=uow.now)
     return len(begun)
 
 
-def _orders(uow: UnitOfWork, here: Sequence[Holding | ActingOrder]) -> Sequence[ActingOrder]:
-    """Return the orders that begin, and those that go on where somebody new holds the position."""
-    begin = [row.id for row in here if isinstance(row, ActingOrder)]
-    held = {row.position for row in here if isinstance(row, Holding)}
-    goes_on = and_(ActingOrder.position.in_(held), covers(ActingOrder, uow.now))
-    found = select(ActingOrder).where(or_(ActingOrder.id.in_(begin), goes_on)).order_by(ActingOrder.id)
-    return uow.session.scalars(found).all()
+def _orders(uow: UnitOfWork, active_terms: Sequence[Holding | ActingOrder]) -> Sequence[ActingOrder]:
+    """Return the orders that begin now, and the ongoing orders of positions that have a new holder."""
+    new_order_ids = [row.id for row in active_terms if isinstance(row, ActingOrder)]
+    positions = {row.position for row in active_terms if isinstance(row, Holding)}
+    is_ongoing = and_(ActingOrder.position.in_(positions), covers(ActingOrder, uow.now))
+    query = select(ActingOrder).where(or_(ActingOrder.id.in_(new_order_ids), is_ongoing)).order_by(ActingOrder.id)
+    return uow.session.scalars(query).all()
 
 
 def _waiting(uow: UnitOfWork, position: str) -> Sequence[Task]:

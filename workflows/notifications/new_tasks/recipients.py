@@ -1,4 +1,4 @@
-"""Works out who hears what of some tasks: by whose they are now, whatever has happened to them on the way."""
+"""Decides who is notified about a batch of task events, based on who is responsible for each task now."""
 
 from __future__ import annotations
 
@@ -30,15 +30,15 @@ if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
 Returns = Callable[["UnitOfWork", Collection["Task"]], Mapping[str, str]]
-"""Hears of tasks that were finished or taken back; answers by task the reasons of those that sent something back."""
+"""Receives completed or reopened tasks, and returns by task ID the reasons of those that returned work."""
 
 LATER: Final = dt.timedelta(minutes=15)
-"""After which somebody hears of a task that their own act has opened for them: the pages lead them to it at once."""
+"""The delay for a task that the user's own action opened, because the browser takes them to it immediately."""
 
 OVER: Final = "over"
 ELSEWHERE: Final = "elsewhere"
 TOLD_ANEW: Final = "told_anew"
-"""Reasons that stand in the delivery log: the task is over, others have it now, a newer message says what has come."""
+"""Reasons in the delivery log: the task has ended, others now have it, or a newer notification replaces this one."""
 
 _N: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
@@ -50,7 +50,7 @@ REASONS: Final = {
     Happening.REJECTED: Arrival.REJECTED,
     Happening.REPAIRED: Arrival.OPENED,
 }
-"""What says why a task has opened that opens in the same run at the same moment, and how it then comes."""
+"""The events that explain the tasks opened in the same instance at the same moment, with the resulting cause."""
 
 _ONCE_MORE: Final = {
     Happening.HANDED_OVER: Arrival.HANDED_OVER,
@@ -60,7 +60,7 @@ _ONCE_MORE: Final = {
 
 
 class Batch:
-    """What has happened to some tasks, told together."""
+    """A batch of task events whose notifications are created together."""
 
     def __init__(self, uow: UnitOfWork, positions: Positions, events: Sequence[Row[Any]]) -> None:
         self._uow = uow
@@ -76,61 +76,74 @@ class Batch:
         self._tasks: Mapping[str, Task] = {}
         self._carried_on: set[int] = set()
         self.put_off: list[dict[str, object]] = []
-        """Rows for those who are told later."""
+        """The event rows for people who are to be notified later."""
 
     def tell(self, returns: Returns | None) -> None:
-        """Tell whom it concerns now, and take back what concerns somebody no more."""
-        earlier = [one.detail for events in self._events.values() for one in events if one.kind == Happening.GOES_ON]
-        tasks = self._tasks = self._uow.tasks.named([*map(str, self._events), *earlier])
+        """Notify the people who are now responsible, and withdraw notifications that no longer apply."""
+        earlier_task_ids = [
+            event.detail for events in self._events.values() for event in events if event.kind == Happening.GOES_ON
+        ]
+        tasks = self._tasks = self._uow.tasks.named([*map(str, self._events), *earlier_task_ids])
         if returns is not None:
             self._learn_why(returns)
         groups = {group for task in tasks.values() for group in task.candidate_groups}
         positions = Remembered(self._positions, self._uow.session, self._uow.now, groups)
-        if given := [
-            one.id for one in self._returned() if give_to_author(self._uow, one, _candidates_of(one, positions))
+        if reassigned_ids := [
+            task.id for task in self._returned() if give_to_author(self._uow, task, _candidates_of(task, positions))
         ]:
-            tasks = self._tasks = {**tasks, **self._uow.tasks.named(given)}
-        whose = {number: _people_of(tasks.get(str(number)), positions) for number in self._events}
+            tasks = self._tasks = {**tasks, **self._uow.tasks.named(reassigned_ids)}
+        recipients_by_task = {task_id: _people_of(tasks.get(str(task_id)), positions) for task_id in self._events}
         notices: list[Notice] = []
-        for number, events in self._events.items():
-            if whose[number]:
-                loser = _taken_from(events)
-                task = tasks[str(number)]
-                people = {one: group for one, group in whose[number].items() if one != loser}
-                able = {one: group for one, group in people.items() if not is_barred(self._uow, task, one)}
-                notices += self._notices(task, able, events)
-        losses = self._losses(positions, notices)  # before what they were told counts as read
-        self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
-        back = {
-            (one.person_id, str(one.facts["business_key"])) for one in notices if one.facts["how"] == Arrival.RETURNED
+        for task_id, events in self._events.items():
+            if recipients_by_task[task_id]:
+                previous_assignee = _taken_from(events)
+                task = tasks[str(task_id)]
+                people = {
+                    person: group
+                    for person, group in recipients_by_task[task_id].items()
+                    if person != previous_assignee
+                }
+                eligible = {person: group for person, group in people.items() if not is_barred(self._uow, task, person)}
+                notices += self._notices(task, eligible, events)
+        removals = self._losses(positions, notices)  # Must run before older notifications are marked as read.
+        self._take_back(
+            recipients_by_task,
+            {(task_notice.person_id, str(task_notice.facts["task_id"])): task_notice.key for task_notice in notices},
+        )
+        returned_to = {
+            (task_notice.person_id, str(task_notice.facts["business_key"]))
+            for task_notice in notices
+            if task_notice.facts["how"] == Arrival.RETURNED
         }
-        of_matters = notices_of_matters(self._uow, self._all, tasks, returned_to=back)
-        stuck = notices_of_incidents(self._uow, self._all)
-        tell(self._uow.session, [*notices, *losses, *of_matters, *stuck], now=self._uow.now)
-        tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(whose)), self._uow.now)
-        waiting = [(tasks[str(number)], people) for number, people in whose.items() if people]
+        case_notices = notices_of_matters(self._uow, self._all, tasks, returned_to=returned_to)
+        incident_notices = notices_of_incidents(self._uow, self._all)
+        tell(self._uow.session, [*notices, *removals, *case_notices, *incident_notices], now=self._uow.now)
+        tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(recipients_by_task)), self._uow.now)
+        waiting = [(tasks[str(task_id)], people) for task_id, people in recipients_by_task.items() if people]
         tell_of_closed(self._uow.session, waiting, self._uow.now)
         tell_of_unsignable(self._uow, [task for task, _people in waiting])
 
     def _learn_why(self, returns: Returns) -> None:
-        """Let what was sent back under another name than a return come with its reason too."""
-        last = {str(one.task_id): one for one in self._all if one.kind in _DONE_OR_UNDONE}
-        for task, reason in returns(self._uow, [self._tasks[one] for one in last if one in self._tasks]).items():
-            self._why[last[task].instance_id, last[task].at] = Arrival.RETURNED, reason
+        """Add the reasons for work that was sent back under an outcome other than "return"."""
+        last_events = {str(event.task_id): event for event in self._all if event.kind in _DONE_OR_UNDONE}
+        for task, reason in returns(
+            self._uow, [self._tasks[task_id] for task_id in last_events if task_id in self._tasks]
+        ).items():
+            self._why[last_events[task].instance_id, last_events[task].at] = Arrival.RETURNED, reason
 
-    def _perhaps_unheard(self, whose: Mapping[int, Mapping[str, str]]) -> Iterator[Task]:
-        """Yield the open tasks that have no people, or persons whom a diagram has named and who may not be there."""
-        for number, people in whose.items():
-            task = self._tasks.get(str(number))
+    def _perhaps_unheard(self, recipients_by_task: Mapping[int, Mapping[str, str]]) -> Iterator[Task]:
+        """Yield the open tasks that have no recipients, or whose diagram names people who may not be active."""
+        for task_id, people in recipients_by_task.items():
+            task = self._tasks.get(str(task_id))
             if task is None or task.state not in _OPEN:
                 continue
-            if not people or (persons_of(task) and self._events[number][-1].kind not in _TO_A_PERSON):
+            if not people or (persons_of(task) and self._events[task_id][-1].kind not in _TO_A_PERSON):
                 yield task
 
     def _returned(self) -> Iterator[Task]:
-        """Yield the tasks of matters that have opened because something was sent back, and that nobody has yet."""
-        for number, (first, *later) in self._events.items():
-            task = self._tasks.get(str(number))
+        """Yield the unclaimed tasks of cases that were opened because work was returned."""
+        for task_id, (first, *later) in self._events.items():
+            task = self._tasks.get(str(task_id))
             if later or first.kind != Happening.OPENED or task is None or task.state is not TaskState.CREATED:
                 continue
             how, _reason = self._why.get((first.instance_id, first.at), (Arrival.OPENED, ""))
@@ -139,37 +152,40 @@ class Batch:
             ):
                 yield task
 
-    def _losses(self, positions: Remembered, coming: Sequence[Notice]) -> list[Notice]:
-        lost = [
+    def _losses(self, positions: Remembered, new_task_notices: Sequence[Notice]) -> list[Notice]:
+        removed = [
             (event, task, _candidates_of(task, positions))
-            for number, events in self._events.items()
+            for task_id, events in self._events.items()
             for event in events
-            if event.kind == Happening.LOST and (task := self._tasks.get(str(number))) is not None
+            if event.kind == Happening.LOST and (task := self._tasks.get(str(task_id))) is not None
         ]
-        led_on = {(one.person_id, self._events[int(str(one.facts["task_id"]))][-1].at) for one in coming}
-        return notices_of_losses(self._uow, lost, led_on=led_on) if lost else []
+        given_new_tasks = {
+            (task_notice.person_id, self._events[int(str(task_notice.facts["task_id"]))][-1].at)
+            for task_notice in new_task_notices
+        }
+        return notices_of_losses(self._uow, removed, led_on=given_new_tasks) if removed else []
 
     def _notices(self, task: Task, people: Mapping[str, str], events: Sequence[Row[Any]]) -> Iterator[Notice]:
-        """Yield what people are told of a task: the last that has happened counts."""
-        telling = [event for event in events if event.kind not in _SILENT]
-        if not telling:
+        """Yield the notices for a task, based on its last relevant event."""
+        relevant_events = [event for event in events if event.kind not in _SILENT]
+        if not relevant_events:
             return
-        last = telling[-1]
+        last = relevant_events[-1]
         key, (how, reason) = key_of(task.id), self._why.get((last.instance_id, last.at), (Arrival.OPENED, ""))
         match last.kind:
             case Happening.HANDED_OVER | Happening.GIVEN_BACK | Happening.REOPENED:
                 key, how, reason = key_of(task.id, last.id), _ONCE_MORE[Happening(last.kind)], last.detail
             case Happening.OFFERED:
-                further = last.detail.split(",")
-                people = {person: group for person, group in people.items() if group in further}
+                added_groups = last.detail.split(",")
+                people = {person: group for person, group in people.items() if group in added_groups}
             case Happening.GOES_ON if self._tasks[last.detail].state is TaskState.COMPLETED:
-                how = Arrival.RETURNED  # it was done, and begins again
+                how = Arrival.RETURNED  # The task was completed and starts again.
             case Happening.GOES_ON:
-                known = self._go_on(int(last.detail), task.id, people)
-                people = {person: group for person, group in people.items() if person not in known}
+                already_notified = self._go_on(int(last.detail), task.id, people)
+                people = {person: group for person, group in people.items() if person not in already_notified}
             case Happening.LED_TO:
-                has_taken_it = task.assignee == last.actor and task.claimed_at is not None
-                people = {} if has_taken_it else {last.actor: people[last.actor]} if last.actor in people else {}
+                has_claimed = task.assignee == last.actor and task.claimed_at is not None
+                people = {} if has_claimed else {last.actor: people[last.actor]} if last.actor in people else {}
         by = None if last.actor == SYSTEM.id else last.actor
         for person, group in people.items():
             if person != last.actor or last.kind == Happening.LED_TO:
@@ -178,57 +194,61 @@ class Batch:
                 self._tell_later(last)
 
     def _tell_later(self, event: Row[Any]) -> None:
-        known = {"instance_id": event.instance_id, "task_id": event.task_id, "at": event.at, "actor": event.actor}
+        columns = {"instance_id": event.instance_id, "task_id": event.task_id, "at": event.at, "actor": event.actor}
         self.put_off.append(
-            {**known, "kind": str(Happening.LED_TO), "detail": event.detail, "later_at": event.at + LATER}
+            {**columns, "kind": str(Happening.LED_TO), "detail": event.detail, "later_at": event.at + LATER}
         )
 
     def _go_on(self, earlier: int, task_id: str, people: Mapping[str, str]) -> set[str]:
-        """Let what people were told of an earlier task lead to the one that goes on with it; returns who knows."""
-        session, before = self._uow.session, key_of(str(earlier))
+        """Point an earlier task's notifications to the task that continues it, and return their recipients."""
+        session, earlier_key = self._uow.session, key_of(str(earlier))
         self._carried_on.add(earlier)
-        told = or_(_N.key == before, and_(_N.task_id == earlier, ARRIVED))
-        found = session.execute(select(_N.id, _N.person_id, _N.key, _N.facts).where(_N.person_id.in_(people), told))
-        known = set()
-        for row in found.all():
-            known.add(row.person_id)
+        is_about_earlier = or_(_N.key == earlier_key, and_(_N.task_id == earlier, ARRIVED))
+        notifications = session.execute(
+            select(_N.id, _N.person_id, _N.key, _N.facts).where(_N.person_id.in_(people), is_about_earlier)
+        )
+        already_notified = set()
+        for row in notifications.all():
+            already_notified.add(row.person_id)
             facts = json.dumps({**json.loads(row.facts), "task_id": task_id}, ensure_ascii=False)
-            key = key_of(task_id) + row.key.removeprefix(before)
-            goes_on = update(Notification).where(_N.id == row.id).values(key=key, facts=facts, task_id=int(task_id))
-            session.connection().execute(goes_on)
-        return known
+            key = key_of(task_id) + row.key.removeprefix(earlier_key)
+            statement = update(Notification).where(_N.id == row.id).values(key=key, facts=facts, task_id=int(task_id))
+            session.connection().execute(statement)
+        return already_notified
 
-    def _take_back(self, whose: Mapping[int, Mapping[str, str]], told: Mapping[tuple[str, str], str]) -> None:
-        """Let what was told of these tasks count as read where it is somebody else's by now, over, or told anew."""
+    def _take_back(
+        self, recipients_by_task: Mapping[int, Mapping[str, str]], new_keys: Mapping[tuple[str, str], str]
+    ) -> None:
+        """Mark notifications as read if their task has ended, belongs to someone else or has a newer notification."""
         unread = select(_N.id, _N.person_id, _N.key, _N.task_id).where(
-            _N.task_id.in_(whose.keys() | self._carried_on), ARRIVED
+            _N.task_id.in_(recipients_by_task.keys() | self._carried_on), ARRIVED
         )
         stale: Mapping[str, list[int]] = defaultdict(list)
         for row in self._uow.session.execute(unread):
-            people = whose.get(row.task_id, {})
+            people = recipients_by_task.get(row.task_id, {})
             if row.person_id not in people:
                 stale[ELSEWHERE if people else OVER].append(row.id)
-            elif told.get((row.person_id, str(row.task_id)), row.key) != row.key:
+            elif new_keys.get((row.person_id, str(row.task_id)), row.key) != row.key:
                 stale[TOLD_ANEW].append(row.id)
-        for why, messages in stale.items():
-            take_back(self._uow.session, select(_N.id).where(_N.id.in_(messages)), reason=why, now=self._uow.now)
+        for reason, messages in stale.items():
+            take_back(self._uow.session, select(_N.id).where(_N.id.in_(messages)), reason=reason, now=self._uow.now)
 
 
 def _taken_from(events: Sequence[Row[Any]]) -> str | None:
-    """Return from whom a task was taken last: they are told that, and not that it can be taken."""
+    """Return who just lost the task. They are notified of that, and not that the task can be claimed."""
     return json.loads(events[-1].detail)["from"] if events[-1].kind == Happening.LOST else None
 
 
 def _people_of(task: Task | None, positions: Remembered) -> dict[str, str]:
-    """Return whose an open task is, each with the group through which: who has it, else all who may take it."""
+    """Return an open task's assignee, or else its candidates, each with their candidate group."""
     if task is None or task.state not in _OPEN:
         return {}
     return {task.assignee: ""} if task.assignee is not None else _candidates_of(task, positions)
 
 
 def _candidates_of(task: Task, positions: Remembered) -> dict[str, str]:
-    found = dict.fromkeys(task.candidate_users, "")
+    groups_by_person = dict.fromkeys(task.candidate_users, "")
     for group in task.candidate_groups:
         for holder in positions.holders_of(group):
-            found.setdefault(holder.person, group)
-    return found
+            groups_by_person.setdefault(holder.person, group)
+    return groups_by_person

@@ -1,4 +1,4 @@
-"""Tells people that tasks are theirs no longer: who had one, and who knew that it waited for them."""
+"""Notifies assignees, and candidates who knew of a task, that it is no longer theirs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
 Lost = tuple[Row[Any], "Task", Mapping[str, str]]
-"""What has happened, to which task, and who may take that, each with the group through which."""
+"""The event, its task, and the task's candidates with their candidate groups."""
 
 _N: Final = Notification.__table__.c
 _D: Final = Delivery.__table__.c
@@ -32,67 +32,79 @@ _LINES_OF_AN_ACT: Final = 1_000
 
 
 def notices_of_losses(
-    uow: UnitOfWork, lost: Sequence[Lost], *, led_on: Collection[tuple[str, dt.datetime]]
+    uow: UnitOfWork, removals: Sequence[Lost], *, led_on: Collection[tuple[str, dt.datetime]]
 ) -> list[Notice]:
-    """Return one message for all that a person has lost by one act.
+    """Return one notice per person for all tasks that one action removed from them.
 
-    None goes to who hears of the same act otherwise: by its result, or by a new task (`led_on`, with its moment).
+    People who learn of the same action through its result or a new task are skipped. `given_new_tasks` holds the latter
+    as pairs of person and time.
     """
-    together: dict[tuple[str, dt.datetime, str], list[Lost]] = {}
-    for person, one in _whose(uow.session, lost):
-        together.setdefault((person, one[0].at, one[0].actor), []).append(one)
-    hears = {*led_on, *_told_of_results(uow.session, together)}
-    return [_notice(uow, person, some) for (person, at, _actor), some in together.items() if (person, at) not in hears]
+    by_action: dict[tuple[str, dt.datetime, str], list[Lost]] = {}
+    for person, removal in _whose(uow.session, removals):
+        by_action.setdefault((person, removal[0].at, removal[0].actor), []).append(removal)
+    already_informed = {*led_on, *_told_of_results(uow.session, by_action)}
+    return [
+        _notice(uow, person, group)
+        for (person, at, _actor), group in by_action.items()
+        if (person, at) not in already_informed
+    ]
 
 
-def _whose(session: Session, lost: Sequence[Lost]) -> Iterator[tuple[str, Lost]]:
-    knew = _knew(session, lost)
-    for one in lost:
-        event, task, people = one
-        said = json.loads(event.detail)
-        is_back = (
-            task.state is not TaskState.CANCELLED if said["how"] == Loss.WITHDRAWN else task.assignee == said["from"]
+def _whose(session: Session, removals: Sequence[Lost]) -> Iterator[tuple[str, Lost]]:
+    """Yield each person who lost a task, unless they caused that or the task has been restored."""
+    aware = _knew(session, removals)
+    for removal in removals:
+        event, task, people = removal
+        detail = json.loads(event.detail)
+        is_restored = (
+            task.state is not TaskState.CANCELLED
+            if detail["how"] == Loss.WITHDRAWN
+            else task.assignee == detail["from"]
         )
-        had = [said["from"]] if said["from"] else [person for person in people if (person, key_of(task.id)) in knew]
-        yield from ((person, one) for person in had if person != event.actor and not is_back)
+        affected = (
+            [detail["from"]] if detail["from"] else [person for person in people if (person, key_of(task.id)) in aware]
+        )
+        yield from ((person, removal) for person in affected if person != event.actor and not is_restored)
 
 
-def _knew(session: Session, lost: Sequence[Lost]) -> set[tuple[str, str]]:
-    """Return who has read, or was sent, that one of these tasks had come: person and key."""
-    has_left = exists().where(_D.person_id == _N.person_id, _D.notification_id == _N.id, _D.state == DeliveryState.SENT)
-    told = select(_N.person_id, _N.key).where(
-        _N.person_id.in_({person for _event, _task, people in lost for person in people}),
-        _N.key.in_({key_of(task.id) for _event, task, _people in lost}),
-        or_(_N.read_at.is_not(None), has_left),
+def _knew(session: Session, removals: Sequence[Lost]) -> set[tuple[str, str]]:
+    """Return the person and key of each notification of these tasks that was read or sent."""
+    was_sent = exists().where(_D.person_id == _N.person_id, _D.notification_id == _N.id, _D.state == DeliveryState.SENT)
+    query = select(_N.person_id, _N.key).where(
+        _N.person_id.in_({person for _event, _task, people in removals for person in people}),
+        _N.key.in_({key_of(task.id) for _event, task, _people in removals}),
+        or_(_N.read_at.is_not(None), was_sent),
     )
-    return {(person, key) for person, key in session.execute(told)}
+    return {(person, key) for person, key in session.execute(query)}
 
 
-def _told_of_results(session: Session, acts: Collection[tuple[str, dt.datetime, str]]) -> set[tuple[str, dt.datetime]]:
-    if not acts:
+def _told_of_results(
+    session: Session, actions: Collection[tuple[str, dt.datetime, str]]
+) -> set[tuple[str, dt.datetime]]:
+    if not actions:
         return set()
-    told = select(_N.person_id, _N.created_at).where(
-        _N.person_id.in_({act[0] for act in acts}),
+    query = select(_N.person_id, _N.created_at).where(
+        _N.person_id.in_({action[0] for action in actions}),
         _N.read_at.is_(None),
-        _N.created_at.in_({act[1] for act in acts}),
+        _N.created_at.in_({action[1] for action in actions}),
         _N.kind.in_(_SAY_MORE),
     )
-    return {(person, at) for person, at in session.execute(told)}
+    return {(person, at) for person, at in session.execute(query)}
 
 
 def _all_in(uow: UnitOfWork, task: Task) -> bool:
-    """Tell whether a task is the closing of the national intake, and has ended because no plan was missing."""
+    """Return whether the task closes the national intake and ended because no plan was missing."""
     if (task.process_id, task.element_id) != _INTAKE or task.ended_at is None:
         return False
     until = task.ended_at + dt.timedelta(microseconds=1)
-    moment = HistoryFilter(kinds=("message_received",), since=task.ended_at, until=until)
-    lines = uow.history.search(moment, limit=_LINES_OF_AN_ACT)
-    return any((one.instance_id, one.element_id) == (task.instance_id, _ALL_HERE) for one in lines)
+    criteria = HistoryFilter(kinds=("message_received",), since=task.ended_at, until=until)
+    entries = uow.history.search(criteria, limit=_LINES_OF_AN_ACT)
+    return any((entry.instance_id, entry.element_id) == (task.instance_id, _ALL_HERE) for entry in entries)
 
 
-def _notice(uow: UnitOfWork, person: str, some: Sequence[Lost]) -> Notice:
-    event, task, people = some[0]
-    said = json.loads(event.detail)
+def _notice(uow: UnitOfWork, person: str, removals: Sequence[Lost]) -> Notice:
+    event, task, people = removals[0]
+    detail = json.loads(event.detail)
     return Notice(
         person_id=person,
         kind=MessageKind.TAKEN_BACK,
@@ -103,9 +115,9 @@ def _notice(uow: UnitOfWork, person: str, some: Sequence[Lost]) -> Notice:
             "process_id": task.process_id,
             "business_key": task.business_key,
             "group": people.get(person, ""),
-            "count": len(some),
-            "how": said["how"],
-            "reason": said["reason"],
-            "all_in": len(some) == 1 and _all_in(uow, task),
+            "count": len(removals),
+            "how": detail["how"],
+            "reason": detail["reason"],
+            "all_in": len(removals) == 1 and _all_in(uow, task),
         },
     )

@@ -1,4 +1,4 @@
-"""A task of a matter that was sent back goes to whoever did that step before, as long as they are there to do it."""
+"""Assigns a returned task of a case to the person who did that step before, if they are available."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
 BACK_TO_AUTHOR: Final = "ส่งกลับถึงผู้ที่ทำขั้นตอนนี้ครั้งก่อน"
-"""The reason that the history gives."""
+"""The reason that is recorded in the history ("returned to the person who last did this step")."""
 _LOOKED_AT: Final = 50
 
 
-def give_to_author(uow: UnitOfWork, task: Task, able: Collection[str]) -> bool:
-    """Give a task that nobody has to its author, if that is one of those who are `able`; tells whether it did."""
+def give_to_author(uow: UnitOfWork, task: Task, candidates: Collection[str]) -> bool:
+    """Assign an unclaimed task to its previous author if they are an available candidate, and return success."""
     if is_done_by_several(uow.deployments.process(task.definition_id), task.element_id):
         return False
-    done = uow.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=("task_completed",))
-    author = next((one.actor for one in done if one.element_id == task.element_id), None)
-    if author is None or author not in able or away(uow.session, [author], uow.now):
+    completions = uow.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=("task_completed",))
+    author = next((entry.actor for entry in completions if entry.element_id == task.element_id), None)
+    if author is None or author not in candidates or away(uow.session, [author], uow.now):
         return False
     with suppress(InstanceNotActive, NotAuthorized, TaskNotActive):
         if uow.tasks.hold(task.id).state is TaskState.CREATED:

@@ -1,4 +1,4 @@
-"""Tasks that nobody at work may sign, because who is there has written the plan: the holder and the office are told."""
+"""Notifies the holder and the office of tasks that nobody can sign, because everyone present wrote the plan."""
 
 from __future__ import annotations
 
@@ -23,49 +23,57 @@ _PAGE: Final = 500
 
 
 def is_barred(uow: UnitOfWork, task: Task, person: str) -> bool:
-    """Tell whether the policy keeps somebody from a task because they have written what it signs."""
+    """Return whether the policy bars a person from a task because they wrote the document to be signed."""
     return signs(task.candidate_groups) and isinstance(uow.tasks.refusal("claim", task, Actor(person)), OwnWork)
 
 
 def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
-    """Return those of some open tasks whose people are all barred or away; a vacant position is another matter."""
+    """Return the open tasks whose candidates are all barred or away. Tasks of vacant positions are not included."""
     waiting = [task for task in tasks if signs(task.candidate_groups) and not task.assignee]
     holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
-    absent = away(uow.session, {one.person for one in holders}, uow.now) if holders else {}
+    absent = away(uow.session, {holder.person for holder in holders}, uow.now) if holders else {}
 
     def is_unsignable(task: Task) -> bool:
-        people = [*(one.person for one in holders if one.position in task.candidate_groups), *task.candidate_users]
-        return bool(people) and all(is_barred(uow, task, one) for one in people if one not in absent)
+        people = [
+            *(holder.person for holder in holders if holder.position in task.candidate_groups),
+            *task.candidate_users,
+        ]
+        return bool(people) and all(is_barred(uow, task, person) for person in people if person not in absent)
 
     return list(filter(is_unsignable, waiting))
 
 
 def unsignable(uow: UnitOfWork) -> list[Task]:
-    """Return all such tasks."""
+    """Return all open tasks that nobody present can sign."""
     from engine import TaskFilter
 
-    found: dict[str, Task] = {}
+    tasks_by_id: dict[str, Task] = {}
     after = ""
     while groups := uow.tasks.waiting_groups(limit=_PAGE, after=after):
         signing, last, after = [group for group in groups if signs([group])], None, groups[-1]
-        wanted = TaskFilter(candidate_groups=signing, unassigned=True)
-        while signing and (tasks := uow.tasks.find(wanted, limit=_PAGE, after=last)):
-            found |= {task.id: task for task in unsignable_among(uow, tasks)}
+        criteria = TaskFilter(candidate_groups=signing, unassigned=True)
+        while signing and (tasks := uow.tasks.find(criteria, limit=_PAGE, after=last)):
+            tasks_by_id |= {task.id: task for task in unsignable_among(uow, tasks)}
             last = tasks[-1]
-    return list(found.values())
+    return list(tasks_by_id.values())
 
 
 def tell_of_unsignable(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
-    """Tell of such tasks, each once a day: who holds the position, who runs its office, and administrators."""
+    """Notify the position's holders, the head of its office and administrators, once a day for each such task."""
     if notices := [notice for task in unsignable_among(uow, tasks) for notice in _notices(uow, task)]:
         notify(uow.session, notices, now=uow.now)
 
 
 def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     position = next(group for group in task.candidate_groups if signs([group]))
-    told = [ADMIN, *filter(None, [running_office(position)]), position]
-    holders = sorted(holders_of_any(uow.session, told, uow.now), key=lambda one: told.index(one.position))
-    people = {one.person: one.position for one in holders if one.position != position or one.order is None}
+    recipient_positions = [ADMIN, *filter(None, [running_office(position)]), position]
+    holders = sorted(
+        holders_of_any(uow.session, recipient_positions, uow.now),
+        key=lambda holder: recipient_positions.index(holder.position),
+    )
+    people = {
+        holder.person: holder.position for holder in holders if holder.position != position or holder.order is None
+    }
     facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "position": position}
     facts |= {"title": position_title(uow.session, position)}
     for person, group in sorted(people.items()):

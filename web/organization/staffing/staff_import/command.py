@@ -38,7 +38,7 @@ class Selection:
 
     @property
     def choice(self) -> Choice:
-        """The choice."""
+        """The selection as a `Choice`."""
         return Choice(self.answers, self.left_out, self.ending)
 
 
@@ -63,8 +63,8 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     selection: Selection = field(default_factory=Selection)
     reason: str = ""
     preview: Preview | None = None
-    file_name: str = ""  # for the approver; the request is kept longer than the list
-    revision: int = 0  # of the import; the selection refers to the rows of that reading
+    file_name: str = ""  # Shown to the approver, because the request is kept longer than the list.
+    revision: int = 0  # The revision of the import to whose rows the selection refers.
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -75,25 +75,34 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         rules, content = StaffingRules(uow), load_staff(self._list(uow).content)
-        found = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
-        return rules.import_actions(found)
+        proposal = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
+        return rules.import_actions(proposal)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
-        kept, preview = self._list(uow), self.preview
-        seen = Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
-        with recording_staff(uow, kept):
-            taken = take(
-                uow.session, load_staff(kept.content), self.province, self.selection.choice, seen=seen,
-                may=StaffingRules(uow).may_staff, reason=self.reason or kept.name, actor=uow.actor, now=uow.now,
-            )  # fmt: skip
+        stored, preview = self._list(uow), self.preview
+        seen_preview = (
+            Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
+        )
+        with recording_staff(uow, stored):
+            result = take(
+                uow.session,
+                load_staff(stored.content),
+                self.province,
+                self.selection.choice,
+                seen=seen_preview,
+                may=StaffingRules(uow).may_staff,
+                reason=self.reason or stored.name,
+                actor=uow.actor,
+                now=uow.now,
+            )
         announce_offices(uow, self.province)
-        close(kept, self.selection.choice, taken, now=uow.now)
-        return update_accounts(uow, renamed=taken.renamed, readdressed=taken.readdressed)
+        close(stored, self.selection.choice, result, now=uow.now)
+        return update_accounts(uow, renamed=result.renamed, readdressed=result.readdressed)
 
     def _list(self, uow: UnitOfWork) -> StoredImport:
-        kept = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
-        if kept is None or not kept.is_preview:
+        stored = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
+        if stored is None or not stored.is_preview:
             raise ListChanged("Expected a list that waits to be imported, but it is imported or deleted.", gone=True)
-        require_ready(kept, self.revision)
-        return kept
+        require_ready(stored, self.revision)
+        return stored

@@ -1,4 +1,4 @@
-"""What becomes of a list of staff in words: why a line is not taken, what is asked, what the list says otherwise."""
+"""The labels, questions and rejection reasons of a staff list import."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ KINDS: Final[Mapping[UnitKind, LazyString]] = {
     UnitKind.CIVIL: _l("a civil society organisation"),
     UnitKind.BUSINESS: _l("a private-sector organisation"),
 }
-"""The kinds of offices that an import may make."""
+"""The kinds of offices that an import can create."""
 CHANGES: Final[Mapping[Change, LazyString]] = {
     Change.ENDS: _l("Up to and including %(until)s"),
     Change.GOES_ON: _l("Continues"),
@@ -102,48 +102,48 @@ _QUOTING: Final[Mapping[str, LazyString]] = {
 
 
 def reason_words(why: Why, proposal: Proposal) -> str:
-    """Return a reason with the cell that it is about: “Office: this office lies in another province.”."""
+    """Describe a reason, prefixed with the name of the column that it concerns."""
     return _reason_words(why, other_row(why, proposal))
 
 
-def _reason_words(why: Why, row: int | None) -> str:
-    said = str(REASONS[why.reason]) % {"line": row or "", "text": why.text}
-    if why.reason is Reason.UNREADABLE and why.field in {"from", "to"}:
-        said = " ".join((said, _("Write a day as 1/10/2570.")))
-    is_about_cell = why.field in FIELDS and why.reason is not Reason.LEFT_OUT
-    return _("%(field)s: %(reason)s", field=FIELDS[why.field], reason=said) if is_about_cell else said
+def _reason_words(reason: Why, row: int | None) -> str:
+    message = str(REASONS[reason.reason]) % {"line": row or "", "text": reason.text}
+    if reason.reason is Reason.UNREADABLE and reason.field in {"from", "to"}:
+        message = " ".join((message, _("Write a day as 1/10/2570.")))
+    is_about_cell = reason.field in FIELDS and reason.reason is not Reason.LEFT_OUT
+    return _("%(field)s: %(reason)s", field=FIELDS[reason.field], reason=message) if is_about_cell else message
 
 
 def why_words(number: int, proposal: Proposal) -> str:
-    """Return why a line is not taken; where a question waits, that question."""
+    """Explain why a line is not imported, or return its unanswered question."""
     return rejection_words(rejection_of(number, proposal), proposal)
 
 
 def rejection_words(rejection: Rejection, source: Proposal | Report) -> str:
     """Return the open question of a rejected line, or else its reason."""
-    asked = rejection.question
-    return question_words(asked, source) if asked else _reason_words(rejection.why, rejection.other_row)
+    question = rejection.question
+    return question_words(question, source) if question else _reason_words(rejection.why, rejection.other_row)
 
 
 def question_words(asked: Question, proposal: Proposal | Report) -> str:
-    """Return a question in words."""
-    about = position_words(asked.words, proposal) if asked.asked in {Asked.HOLDER, *_VACANCIES} else asked.words
+    """Return the text of a question."""
+    subject = position_words(asked.words, proposal) if asked.asked in {Asked.HOLDER, *_VACANCIES} else asked.words
     if asked.last_day is not None:
-        words = _("The last day of %(words)s was %(date)s, but the list still names them. Have they returned?")
-        return str(words) % {"words": about, "date": long_date(asked.last_day)}
-    what = asked.key.partition(":")[2].partition(":")[0]
-    return str(QUESTIONS[asked.asked]) % {"words": about, "field": FIELDS.get(what, FIELDS["position"])}
+        template = _("The last day of %(words)s was %(date)s, but the list still names them. Have they returned?")
+        return str(template) % {"words": subject, "date": long_date(asked.last_day)}
+    field_name = asked.key.partition(":")[2].partition(":")[0]
+    return str(QUESTIONS[asked.asked]) % {"words": subject, "field": FIELDS.get(field_name, FIELDS["position"])}
 
 
 def position_words(position: str, proposal: Proposal | Report) -> str:
-    """Return a position in words, also at an office that is still to be made."""
+    """Return the title of a position, even if the import has yet to create its office."""
     role, office = split_group(position)
-    called = present_names().roles[role]
-    return (called.title_th or called.name_th).replace("{unit}", proposal.names.get(office, office))
+    role_name = present_names().roles[role]
+    return (role_name.title_th or role_name.name_th).replace("{unit}", proposal.names.get(office, office))
 
 
 def _as_day(text: str) -> str:
-    """Return a day as people write it; nothing where the text is none."""
+    """Format an ISO date for display, or return "" if the text is not a date."""
     try:
         return long_date(dt.date.fromisoformat(text))
     except ValueError:
@@ -151,32 +151,36 @@ def _as_day(text: str) -> str:
 
 
 def option_words(option: str, proposal: Proposal, asked: Asked) -> str:
-    """Return an answer to a question in words."""
-    way, _colon, what = option.partition(":")
+    """Return the label of a possible answer to a question."""
+    option_kind, _colon, argument = option.partition(":")
     if option in _ANSWERS:
         return str(_NO if (asked, option) == (Asked.RETURN, LEAVE) else _ANSWERS[option])
-    if way == "new":
-        return str(_("A new office: %(kind)s", kind=KINDS[UnitKind(what)]))
-    if way in _QUOTING:
-        place = position_words(what.removeprefix(PLACE), proposal) if what.startswith(PLACE) else ""
-        return str(_QUOTING[way]) % {"text": place or _as_day(what) or what or "–"}
-    if way == "role":
-        return present_names().roles[what].name_th
-    if way == "person":
-        post = position_words(proposal.posts[what], proposal) if what in proposal.posts else ""
-        name = proposal.known[what]
-        return " · ".join(filter(None, (name if asked in _VACANCIES else _("Yes, it is %(name)s", name=name), post)))
-    line = proposal.lines[int(what)]
+    if option_kind == "new":
+        return str(_("A new office: %(kind)s", kind=KINDS[UnitKind(argument)]))
+    if option_kind in _QUOTING:
+        position_title = position_words(argument.removeprefix(PLACE), proposal) if argument.startswith(PLACE) else ""
+        return str(_QUOTING[option_kind]) % {"text": position_title or _as_day(argument) or argument or "–"}
+    if option_kind == "role":
+        return present_names().roles[argument].name_th
+    if option_kind == "person":
+        current_position = position_words(proposal.posts[argument], proposal) if argument in proposal.posts else ""
+        name = proposal.known[argument]
+        return " · ".join(
+            filter(None, (name if asked in _VACANCIES else _("Yes, it is %(name)s", name=name), current_position))
+        )
+    line = proposal.lines[int(argument)]
     return " · ".join(filter(None, (written_name(line), line.position if asked in _VACANCIES else "")))
 
 
 def staffing_words(report: Report) -> list[str]:
-    """Return what the lines do not show: who is appointed by an answer, and which positions stay vacant."""
+    """List the people who are appointed through an answer instead of a line, and the positions that stay vacant."""
     return [
         *(f"{position_words(position, report)}: {name}" for position, name in report.appointed),
         *(
-            _("%(position)s: nobody holds this role. The governor or an administrator can appoint somebody.",
-              position=position_words(one, report))
-            for one in report.vacant
+            _(
+                "%(position)s: nobody holds this role. The governor or an administrator can appoint somebody.",
+                position=position_words(position, report),
+            )
+            for position in report.vacant
         ),
-    ]  # fmt: skip
+    ]

@@ -1,4 +1,4 @@
-"""A list of staff as its page shows it: questions first, then who is gone, then the lines, a page at a time."""
+"""Builds the preview of a staff list: the questions, the staff missing from it, and one page of its lines."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _MOST_ROWS_NAMED: Final = 6
 
 @dataclass(frozen=True, slots=True)
 class Asking:
-    """A question with its answers in words."""
+    """A question prepared for display. `words` is its text, and `where` names the rows that it concerns."""
 
     key: str
     words: str
@@ -50,7 +50,7 @@ class Asking:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A line of the list: what it says, and what becomes of it."""
+    """A line of the list, with its content (`said`) and the result of importing it (`becomes`)."""
 
     number: int
     where: int  # the row in the file
@@ -67,69 +67,73 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Leaving:
-    """Somebody who holds a position of the list and is not in it."""
+    """A person who holds a position that the list covers, but is not listed in that position."""
 
     id: int
     name: str
     position: str
     moved_to: str
-    """Where the list has them now."""
+    """The position in which the list now shows the person."""
     follows: str
-    """What ends when somebody ticks it, and when."""
+    """A description of what ends, and when, if the user ticks this person."""
     chosen: bool
 
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """What a page shows of a list."""
+    """The data that the preview page displays."""
 
     proposal: Proposal
     asked: Sequence[Asking]
-    """What waits for an answer."""
+    """The unanswered questions."""
     spelt: Sequence[Asking]
-    """What the register and the list write otherwise, with the one that counts."""
+    """The spelling differences between the register and the list, each with the spelling that will be used."""
     answered: Sequence[Asking]
-    """What was answered, or is taken unless somebody says otherwise: offices that are made."""
+    """The questions that were answered or have a default answer, such as creating an office."""
     gone: Sequence[Leaving]
     followed: Sequence[str]
-    """Who ends because somebody else follows, in words."""
+    """Descriptions of the appointments that end because the list names a successor."""
     rows: Sequence[Row]
     show: State | None
     page: Page
 
 
 def review(proposal: Proposal, choice: Choice, *, show: str) -> Review:
-    """Return what the page shows.
+    """Build the data for the preview page.
 
     Args:
-        proposal: What taking the list would do.
-        choice: What was answered and left out.
-        show: The state of the lines that are shown; all of them where it is none.
+        proposal: The changes that the import would make.
+        choice: The user's answers and excluded lines.
+        show: The state by which to filter the lines. Any other value shows all lines.
     """
     state = State(show) if show in [*State] else None
-    numbers = [number for number, one in proposal.states.items() if state in {None, one}]
+    numbers = [number for number, line_state in proposal.states.items() if state in {None, line_state}]
     page = offset_page("page", len(numbers), size=PAGE)
     terms = {number: term for term in proposal.terms for number in term.lines}
-    places = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
+    new_positions = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
     secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
     questions = [*secretary, *proposal.questions]
     return Review(
         proposal=proposal,
-        asked=[_asking(one, proposal) for one in questions if not one.answer][:_MOST_ASKED],
-        spelt=[_asking(one, proposal) for one in proposal.questions if one.asked is Asked.SPELLING],
-        answered=[_asking(one, proposal) for one in questions if one.answer and one.asked is not Asked.SPELLING],
+        asked=[_asking(question, proposal) for question in questions if not question.answer][:_MOST_ASKED],
+        spelt=[_asking(question, proposal) for question in proposal.questions if question.asked is Asked.SPELLING],
+        answered=[
+            _asking(question, proposal)
+            for question in questions
+            if question.answer and question.asked is not Asked.SPELLING
+        ],
         gone=[
             Leaving(
-                id=one.id,
-                name=proposal.known[one.person],
-                position=position_words(one.position, proposal),
-                moved_to=position_words(places[one.person], proposal) if one.person in places else "",
-                follows=_follows(one, proposal),
-                chosen=one.id in proposal.ending,
+                id=term.id,
+                name=proposal.known[term.person],
+                position=position_words(term.position, proposal),
+                moved_to=position_words(new_positions[term.person], proposal) if term.person in new_positions else "",
+                follows=_follows(term, proposal),
+                chosen=term.id in proposal.ending,
             )
-            for one in proposal.gone
+            for term in proposal.gone
         ],
-        followed=[_followed(one, proposal) for one in proposal.followed],
+        followed=[_followed(term, proposal) for term in proposal.followed],
         rows=[_row(number, proposal, terms.get(number), choice) for number in page.slice(numbers)],
         show=state,
         page=page,
@@ -137,7 +141,7 @@ def review(proposal: Proposal, choice: Choice, *, show: str) -> Review:
 
 
 def remark_words(line: StaffLine) -> str:
-    """Return what a remark says of somebody who goes or is away, as something to look at."""
+    """Return a warning if the line's remark suggests that the person is leaving or away."""
     remark = remark_of(line)
     return (
         str(_("Please check the remark: “%(text)s”. It does not end any position automatically.", text=remark))
@@ -147,13 +151,13 @@ def remark_words(line: StaffLine) -> str:
 
 
 def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
-    """Return what was answered and left out before, with what the form says of the lines that it showed."""
+    """Return the earlier answers and exclusions, updated from the form for the lines that it showed."""
     answers = dict(before.answers)
     for name in form:
-        way, _colon, key = name.partition(":")
-        other = form.get(f"same:{key}", "").strip()
-        if way == "answer" and (other or form[name] != form.get(f"was:{key}")):
-            answers[key] = f"same:{other}" if other else form[name]
+        input_kind, _colon, key = name.partition(":")
+        other_office = form.get(f"same:{key}", "").strip()
+        if input_kind == "answer" and (other_office or form[name] != form.get(f"was:{key}")):
+            answers[key] = f"same:{other_office}" if other_office else form[name]
     for number in _numbers(form, "grant"):
         answers |= grant(number)
     left_out = set(before.left_out) - set(_numbers(form, "shown")) | (
@@ -164,87 +168,96 @@ def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
 
 
 def _numbers(form: MultiDict[str, str], name: str) -> Iterator[int]:
-    return (int(said) for said in form.getlist(name) if said.isascii() and said.isdecimal() and len(said) < 19)  # noqa: PLR2004
+    return (int(text) for text in form.getlist(name) if text.isascii() and text.isdecimal() and len(text) < 19)  # noqa: PLR2004
 
 
-def _asking(asked: Question, proposal: Proposal) -> Asking:
+def _asking(question: Question, proposal: Proposal) -> Asking:
     return Asking(
-        key=asked.key,
-        words=question_words(asked, proposal),
-        where=_where(asked, proposal),
-        held_by=", ".join(proposal.known[person] for person in asked.held_by if asked.asked is Asked.HOLDER),
-        options=[(option, option_words(option, proposal, asked.asked)) for option in asked.options],
-        answer=asked.answer,
-        answer_words=option_words(asked.answer, proposal, asked.asked) if asked.answer else "",
-        is_office=asked.asked is Asked.OFFICE,
+        key=question.key,
+        words=question_words(question, proposal),
+        where=_where(question, proposal),
+        held_by=", ".join(proposal.known[person] for person in question.held_by if question.asked is Asked.HOLDER),
+        options=[(option, option_words(option, proposal, question.asked)) for option in question.options],
+        answer=question.answer,
+        answer_words=option_words(question.answer, proposal, question.asked) if question.answer else "",
+        is_office=question.asked is Asked.OFFICE,
     )
 
 
-def _where(asked: Question, proposal: Proposal) -> str:
-    if asked.asked is Asked.WHOLE:
-        missing = [proposal.known[person] for person in asked.held_by]
-        named = ", ".join(missing[:_MOST_ROWS_NAMED]) + (" …" if len(missing) > _MOST_ROWS_NAMED else "")
+def _where(question: Question, proposal: Proposal) -> str:
+    """Return the rows, or the missing people, that a question is about."""
+    if question.asked is Asked.WHOLE:
+        missing = [proposal.known[person] for person in question.held_by]
+        listing = ", ".join(missing[:_MOST_ROWS_NAMED]) + (" …" if len(missing) > _MOST_ROWS_NAMED else "")
         return str(
             ngettext(
-                "%(num)d person is not in it: %(names)s", "%(num)d people are not in it: %(names)s", len(missing),
-                names=named,
+                "%(num)d person is not in it: %(names)s",
+                "%(num)d people are not in it: %(names)s",
+                len(missing),
+                names=listing,
             )
-        )  # fmt: skip
-    if not asked.lines:
+        )
+    if not question.lines:
         return ""
-    rows = [str(proposal.lines[number].at.row) for number in asked.lines]
-    more = len(rows) - _MOST_ROWS_NAMED
-    named = ", ".join(rows[:_MOST_ROWS_NAMED])
-    if more > 0:
-        return str(ngettext("rows %(rows)s and %(num)d more", "rows %(rows)s and %(num)d more", more, rows=named))
-    return str(ngettext("row %(rows)s", "rows %(rows)s", len(rows), rows=named))
+    rows = [str(proposal.lines[number].at.row) for number in question.lines]
+    unlisted_count = len(rows) - _MOST_ROWS_NAMED
+    listing = ", ".join(rows[:_MOST_ROWS_NAMED])
+    if unlisted_count > 0:
+        return str(
+            ngettext("rows %(rows)s and %(num)d more", "rows %(rows)s and %(num)d more", unlisted_count, rows=listing)
+        )
+    return str(ngettext("row %(rows)s", "rows %(rows)s", len(rows), rows=listing))
 
 
-def _follows(one: KnownTerm, proposal: Proposal) -> str:
-    """Say what ends when somebody who is gone is ticked; where the register knows the last day, that needs no tick."""
-    if one.end is None:
-        return _ends_by_tick(one, proposal)
-    last = short_date(one.end - dt.timedelta(seconds=1))
-    stays = _("Without a tick the last day stays %(date)s.", date=last)
-    return f"{stays} · {_ends_by_tick(one, proposal)}"
+def _follows(term: KnownTerm, proposal: Proposal) -> str:
+    """Describe what ends if a missing holder is ticked. An already registered last day applies without a tick."""
+    if term.end is None:
+        return _ends_by_tick(term, proposal)
+    last_day = short_date(term.end - dt.timedelta(seconds=1))
+    unticked_effect = _("Without a tick the last day stays %(date)s.", date=last_day)
+    return f"{unticked_effect} · {_ends_by_tick(term, proposal)}"
 
 
-def _ends_by_tick(one: KnownTerm, proposal: Proposal) -> str:
-    if one.person not in proposal.may_leave:
-        if one.person in proposal.arrivals:
-            last = short_date(max(proposal.arrivals[one.person], one.start) - dt.timedelta(days=1))
-            return str(_("Only this position ends, last day: %(date)s. The account stays.", date=last))
+def _ends_by_tick(term: KnownTerm, proposal: Proposal) -> str:
+    if term.person not in proposal.may_leave:
+        if term.person in proposal.arrivals:
+            last_day = short_date(max(proposal.arrivals[term.person], term.start) - dt.timedelta(days=1))
+            return str(_("Only this position ends, last day: %(date)s. The account stays.", date=last_day))
         return str(_("Only this position ends, immediately. The account stays."))
-    if sum(other.person == one.person for other in proposal.gone) > 1:
+    if sum(other.person == term.person for other in proposal.gone) > 1:
         return str(
             _("When all positions of this person are ticked: leaves the service immediately, the account is closed.")
         )
     return str(_("Leaves the service immediately: the account is closed."))
 
 
-def _followed(one: KnownTerm, proposal: Proposal) -> str:
-    """Say until when somebody holds a position whom another one follows."""
-    end = proposal.ended[one.id]
-    facts = {"name": proposal.known.get(one.person, "–"), "position": position_words(one.position, proposal)}
-    if end <= one.start:
+def _followed(term: KnownTerm, proposal: Proposal) -> str:
+    """Describe when the appointment of a person with a successor ends."""
+    end = proposal.ended[term.id]
+    placeholders = {"name": proposal.known.get(term.person, "–"), "position": position_words(term.position, proposal)}
+    if end <= term.start:
         return str(
-            _("%(name)s · %(position)s: was to start on %(date)s, is cancelled", date=short_date(one.start), **facts)
+            _(
+                "%(name)s · %(position)s: was to start on %(date)s, is cancelled",
+                date=short_date(term.start),
+                **placeholders,
+            )
         )
-    last = short_date(end - dt.timedelta(microseconds=1))
-    return str(_("%(name)s · %(position)s: last day %(date)s", date=last, **facts))
+    last_day = short_date(end - dt.timedelta(microseconds=1))
+    return str(_("%(name)s · %(position)s: last day %(date)s", date=last_day, **placeholders))
 
 
 def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> Row:
     line = proposal.lines[number]
     note = proposal.notes.get(number)
-    told = [reason_words(note, proposal) if note else "", remark_words(line)]
+    messages = [reason_words(note, proposal) if note else "", remark_words(line)]
     return Row(
         number=number,
         where=line.at.row,
         name=written_name(line),
         said=" · ".join(filter(None, (line.position, line.unit, line.email))),
         becomes=_becomes(number, proposal, term),
-        notes=[*(_changes(term) if term else ()), *filter(None, told)],
+        notes=[*(_changes(term) if term else ()), *filter(None, messages)],
         state=proposal.states[number],
         may_choose=term is not None or number in choice.left_out,
         may_grant=number in proposal.skipped,
@@ -260,14 +273,16 @@ def _becomes(number: int, proposal: Proposal, term: Term | None) -> str:
 
 
 def _changes(term: Term) -> Iterator[str]:
-    """Yield what the list says otherwise about somebody who is known."""
-    who = term.who
-    for what in differs(who):
-        assert who.person is not None
-        if what == "name":
-            yield _("Name: %(new)s, previously %(old)s", new=who.name, old=who.person.name)
+    """Yield the differences between the list and the register for one appointment."""
+    listed_person = term.who
+    for field_name in differs(listed_person):
+        assert listed_person.person is not None
+        if field_name == "name":
+            yield _("Name: %(new)s, previously %(old)s", new=listed_person.name, old=listed_person.person.name)
         else:
-            yield _("Email: %(new)s, previously %(old)s", new=who.email, old=who.person.email or "–")
+            yield _(
+                "Email: %(new)s, previously %(old)s", new=listed_person.email, old=listed_person.person.email or "–"
+            )
     if term.start and Change.NEW in term.changes:
         yield period(term.start, term.end)
     for change in set(term.changes) - {Change.NEW}:

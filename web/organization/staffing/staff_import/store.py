@@ -24,7 +24,7 @@ from workflows.organization.staff_import.reader import StaffLine, StaffList, mas
 from workflows.organization.staff_import.report import Report, report_of
 
 _SAID: Final = "said"
-"""Of a list that was taken, what holds for the next one."""
+"""The option in which an imported list stores the answers that also apply to the next list."""
 
 
 class StaffReader(TableReader):
@@ -38,8 +38,8 @@ class StaffReader(TableReader):
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
         source = self.mask(opened, choices)
-        listed = read_staff(source, province=self.province, name=self.name, choices=choices)
-        return Parsed(dump_staff(listed), listed.interpretation, source, rows=len(listed.lines))
+        staff_list = read_staff(source, province=self.province, name=self.name, choices=choices)
+        return Parsed(dump_staff(staff_list), staff_list.interpretation, source, rows=len(staff_list.lines))
 
     @override
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
@@ -57,9 +57,11 @@ def load_staff(content: str) -> StaffList:
 
 
 def choice_of(kept: StoredImport) -> Choice:
-    """Return what was answered and left out so far."""
-    said = options_of(kept)
-    return Choice(said.get("answers", {}), frozenset(said.get("left_out", ())), frozenset(said.get("ending", ())))
+    """Return the answers and exclusions that are stored with an import."""
+    options = options_of(kept)
+    return Choice(
+        options.get("answers", {}), frozenset(options.get("left_out", ())), frozenset(options.get("ending", ()))
+    )
 
 
 def reason_of(kept: StoredImport) -> str:
@@ -68,18 +70,18 @@ def reason_of(kept: StoredImport) -> str:
 
 
 def earlier_choice(session: Session, province: str, lines: Sequence[StaffLine]) -> Choice:
-    """Return what was answered to the last lists of a province, as far as a new one has the same words."""
-    said: Mapping[str, str] = {}
-    for kept in reversed(recent_imports(session, ImportKind.STAFF, province)):
-        if kept.state == ImportState.APPLIED:
-            said = {**lasting(said), **options_of(kept).get(_SAID, {})}
-        elif (choice := choice_of(kept)).answers or choice.left_out:
-            said = {**said, **in_words(choice, load_staff(kept.content).lines)}
-    return choice_from(said, lines)
+    """Return the answers to a province's recent lists that apply to the same texts in a new list."""
+    answers_by_text: Mapping[str, str] = {}
+    for stored in reversed(recent_imports(session, ImportKind.STAFF, province)):
+        if stored.state == ImportState.APPLIED:
+            answers_by_text = {**lasting(answers_by_text), **options_of(stored).get(_SAID, {})}
+        elif (choice := choice_of(stored)).answers or choice.left_out:
+            answers_by_text = {**answers_by_text, **in_words(choice, load_staff(stored.content).lines)}
+    return choice_from(answers_by_text, lines)
 
 
 def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
-    """Apply the answers to a new reading of the same file. A reading without rows keeps them for the next one."""
+    """Carry the answers over when a file is parsed again. If that yields no rows, keep them for the next attempt."""
     before = choice_of(previous)
     answers = by_keys(before, _keys(previous.content)) if previous.content else draft_of(previous)
     choice = from_keys(answers, _keys(parsed.content)) if parsed.content else Choice()
@@ -110,18 +112,19 @@ def stored_report(outcome: Mapping[str, Any]) -> Report | None:
 
 
 def close(kept: StoredImport, choice: Choice, taken: Taken, *, now: dt.datetime) -> None:
-    """Note that a list was taken, and forget all of it but the lines that came back, and answers that go on."""
-    found = taken.proposal
+    """Mark a list as imported and store its outcome. Only rejected lines and reusable answers are kept."""
+    proposal = taken.proposal
     outcome = {
         "new": taken.new,
         "changed": taken.changed,
         "ended": taken.ended,
-        "skipped": found.counts[State.SKIPPED],
-        "offices": [office.name for office in found.offices],
-        "report": asdict(report_of(found)),
-        "sum": asdict(taken.sum) | {"again": [(found.lines[line].at.row, who) for line, who in taken.sum.again]},
+        "skipped": proposal.counts[State.SKIPPED],
+        "offices": [office.name for office in proposal.offices],
+        "report": asdict(report_of(proposal)),
+        "sum": asdict(taken.sum)
+        | {"again": [(proposal.lines[line].at.row, person_id) for line, person_id in taken.sum.again]},
     }
-    left = StaffList([found.lines[number] for number in sorted(found.whys)], [])
-    keys = [str(term.known.id) for term in found.terms if term.known]
-    mark_applied(kept, outcome=outcome, rejected=dump_staff(left), now=now, item_keys=keys)
-    kept.options = dump({_SAID: lasting(in_words(choice, found.lines))})
+    rejected_lines = StaffList([proposal.lines[number] for number in sorted(proposal.whys)], [])
+    keys = [str(term.known.id) for term in proposal.terms if term.known]
+    mark_applied(kept, outcome=outcome, rejected=dump_staff(rejected_lines), now=now, item_keys=keys)
+    kept.options = dump({_SAID: lasting(in_words(choice, proposal.lines))})

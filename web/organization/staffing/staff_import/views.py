@@ -62,7 +62,7 @@ from workflows.organization.staff_import.report import report_of
 
 LONGEST_REASON: Final = 1_000
 MOST_NAMED: Final = 100
-"""People who are named below the sum of a list."""
+"""The maximum number of people who are named below the totals of an import."""
 
 
 class StaffImporter(TableImporter):
@@ -91,8 +91,10 @@ class StaffImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> Page:
-        others = [one for one in served_choices() if one[0] in provinces()] if heads_country(read) else ()
-        return self._page("staffing/list_form.html", provinces=others)
+        province_choices = (
+            [option for option in served_choices() if option[0] in provinces()] if heads_country(read) else ()
+        )
+        return self._page("staffing/list_form.html", provinces=province_choices)
 
     @override
     def reader(self, name: str, _options: Mapping[str, Any], /) -> StaffReader:
@@ -100,14 +102,14 @@ class StaffImporter(TableImporter):
 
     @override
     def carry_over(self, read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
-        """Apply the answers about people and offices to the rows that have the same words."""
+        """Apply earlier answers about people and offices to the rows that have the same text."""
         if previous is not None and (previous.content or draft_of(previous) or reason_of(previous)):
             return with_answers(parsed, previous)
         if not parsed.content:
             return parsed
-        listed = load_staff(parsed.content)
-        choice = earlier_choice(read.session, self.province, listed.lines)
-        if choice.left_out or (choice.answers and self._uses_answers(read, listed, choice)):
+        staff_list = load_staff(parsed.content)
+        choice = earlier_choice(read.session, self.province, staff_list.lines)
+        if choice.left_out or (choice.answers and self._uses_answers(read, staff_list, choice)):
             flash(_("Answers from an earlier list have been applied to this one. Check them before you import."), "due")
         return replace(parsed, options=as_options(choice))
 
@@ -118,21 +120,21 @@ class StaffImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        listed = load_staff(stored.content)
-        found = _compare(read, stored, listed)
+        staff_list = load_staff(stored.content)
+        proposal = _compare(read, stored, staff_list)
         return self._page(
             "staffing/list_review.html",
-            elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
-            shown=review(found, choice_of(stored), show=request.args.get("show", "")),
-            acts=" ".join(own_rules(read).import_actions(found)),
+            elsewhere=area_name(proposal.elsewhere) if proposal.elsewhere else "",
+            shown=review(proposal, choice_of(stored), show=request.args.get("show", "")),
+            acts=" ".join(own_rules(read).import_actions(proposal)),
             reason=reason_of(stored),
             states=STATES,
-            staffing=staffing_words(report_of(found)),
-            notices=file_notices(listed.findings),
+            staffing=staffing_words(report_of(proposal)),
+            notices=file_notices(staff_list.findings),
             remarks=[
-                f"{place_words(line.at)}, {written_name(line)}: {words}"
-                for line in found.lines
-                if (words := remark_words(line))
+                f"{place_words(line.at)}, {written_name(line)}: {warning}"
+                for line in proposal.lines
+                if (warning := remark_words(line))
             ],
         )
 
@@ -163,27 +165,44 @@ class StaffImporter(TableImporter):
     def result(self, read: Reading, stored: StoredImport, /) -> Page:
         outcome = _outcome(stored)
         total = outcome.get("sum")  # Earlier releases did not count it.
-        named = {*total["over"][:MOST_NAMED], *(who for _row, who in total["again"][:MOST_NAMED])} if total else set()
+        person_ids = (
+            {*total["over"][:MOST_NAMED], *(person_id for _row, person_id in total["again"][:MOST_NAMED])}
+            if total
+            else set()
+        )
         return self._page(
-            "staffing/list_taken.html", outcome=outcome, left=load_staff(stored.content).lines, total=total,
-            names=directory().names_of(read.session, named), most=MOST_NAMED,
+            "staffing/list_taken.html",
+            outcome=outcome,
+            left=load_staff(stored.content).lines,
+            total=total,
+            names=directory().names_of(read.session, person_ids),
+            most=MOST_NAMED,
             may_invite=may_open(current_app, "inviting.show", current_user),
-        )  # fmt: skip
+        )
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
-        listed = load_staff(stored.content)
+        staff_list = load_staff(stored.content)
         if not stored.is_preview:
-            return as_workbook(listed.lines, dict(enumerate(_outcome(stored)["reasons"])), language=language())
-        found = _compare(read, stored, listed)
-        return as_workbook(found.lines, {one: why_words(one, found) for one in found.whys}, language=language())
-
-    def _uses_answers(self, read: Reading, listed: StaffList, choice: Choice) -> bool:
-        answered, plain = (
-            compare(read.session, listed, self.province, one, may=own_rules(read).may_staff, now=read.now)
-            for one in (choice, Choice())
+            return as_workbook(staff_list.lines, dict(enumerate(_outcome(stored)["reasons"])), language=language())
+        proposal = _compare(read, stored, staff_list)
+        return as_workbook(
+            proposal.lines,
+            {line_number: why_words(line_number, proposal) for line_number in proposal.whys},
+            language=language(),
         )
-        return (answered.mark, answered.questions, answered.secretary) != (plain.mark, plain.questions, plain.secretary)
+
+    def _uses_answers(self, read: Reading, staff_list: StaffList, choice: Choice) -> bool:
+        """Return whether the answers make any difference to the preview."""
+        answered, unanswered = (
+            compare(read.session, staff_list, self.province, variant, may=own_rules(read).may_staff, now=read.now)
+            for variant in (choice, Choice())
+        )
+        return (answered.mark, answered.questions, answered.secretary) != (
+            unanswered.mark,
+            unanswered.questions,
+            unanswered.secretary,
+        )
 
     def _page(self, template: str, **context: object) -> Page:
         return Page(template, {"province": self.province, "province_name": area_name(self.province), **context})
@@ -192,7 +211,7 @@ class StaffImporter(TableImporter):
 @blueprint.get("/people/import/<province>")
 @signed_in
 def list_form(province: str) -> str:
-    """Ask for a staff list."""
+    """Show the upload form for a staff list."""
     return pages.upload_page(_importer(province))
 
 
@@ -208,7 +227,7 @@ def list_submit(province: str) -> tuple[str, int] | Response:
 @blueprint.get("/people/import/<province>/<int:list_id>")
 @signed_in
 def list_show(province: str, list_id: int) -> str:
-    """Show what a list would do, or what it has done."""
+    """Show the preview of an import, or its result."""
     return pages.import_page(_importer(province), list_id)
 
 
@@ -216,7 +235,8 @@ def list_show(province: str, list_id: int) -> str:
 @signed_in
 def list_change(province: str, list_id: int) -> Response:
     """Save the answers, and import the list if it was previewed with them."""
-    show, page = (request.form.getlist(key)[-1:] for key in ("show", "page"))  # a button comes after what was shown
+    # A pressed button's value comes last.
+    show, page = (request.form.getlist(key)[-1:] for key in ("show", "page"))
     back = url_for("staffing.list_show", province=province, list_id=list_id, show=show, page=page)
     return flow.apply(_importer(province), list_id, back)
 
@@ -229,13 +249,17 @@ def list_returned(province: str, list_id: int) -> Response:
 
 
 @converts("staffing.list_change")
-def _stored_import(uow: UnitOfWork, sent: StoredForm) -> ImportStaffList:
-    kept = find_import(uow.session, ImportKind.STAFF, sent.arguments["province"], sent.arguments["list_id"])
-    if kept is None:
+def _stored_import(uow: UnitOfWork, stored_form: StoredForm) -> ImportStaffList:
+    stored = find_import(
+        uow.session, ImportKind.STAFF, stored_form.arguments["province"], stored_form.arguments["list_id"]
+    )
+    if stored is None:
         raise RequestOutdated
-    form = MultiDict((name, value) for name, values in sent.form.items() for value in values)
-    selection = Selection.of(choice_in_form(form, choice_of(kept)))
-    return ImportStaffList(sent.arguments["province"], kept.id, selection, _reason(form), file_name=kept.name)
+    form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
+    selection = Selection.of(choice_in_form(form, choice_of(stored)))
+    return ImportStaffList(
+        stored_form.arguments["province"], stored.id, selection, _reason(form), file_name=stored.name
+    )
 
 
 def _importer(province: str) -> StaffImporter:
@@ -247,14 +271,16 @@ def _reason(form: Mapping[str, str]) -> str:
     return whole(form.get("reason", "").strip(), LONGEST_REASON)
 
 
-def _outcome(kept: StoredImport) -> Mapping[str, Any]:
+def _outcome(stored: StoredImport) -> Mapping[str, Any]:
     """Return the outcome of an import with its sentences in the reader's language."""
-    outcome = outcome_of(kept)
+    outcome = outcome_of(stored)
     if (report := stored_report(outcome)) is None:
         return outcome
-    reasons = [rejection_words(one, report) for one in report.rejections]
+    reasons = [rejection_words(rejection, report) for rejection in report.rejections]
     return {**outcome, "reasons": reasons, "staffing": staffing_words(report)}
 
 
-def _compare(read: Reading, stored: StoredImport, listed: StaffList) -> Proposal:
-    return compare(read.session, listed, stored.scope, choice_of(stored), may=own_rules(read).may_staff, now=read.now)
+def _compare(read: Reading, stored: StoredImport, staff_list: StaffList) -> Proposal:
+    return compare(
+        read.session, staff_list, stored.scope, choice_of(stored), may=own_rules(read).may_staff, now=read.now
+    )

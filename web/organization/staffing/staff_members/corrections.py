@@ -1,4 +1,4 @@
-"""What was entered by mistake about a person is put right on their page: title and days, an end, an appointment."""
+"""Corrects mistakes on a person's page: a job title and dates, the end of a term, or an appointment."""
 
 from __future__ import annotations
 
@@ -29,33 +29,33 @@ ACTS: Final = frozenset({CORRECT, GO_ON, CALL_OFF, RETURN})
 
 
 def chosen_holding(read: Reading, person: Person) -> Holding | None:
-    """Return the holding that address or form names, if the signed-in person may say who is in that position."""
-    asked = request.form.get("which", "") or request.args.get("term", "")
-    if not (asked.isascii() and asked.isdecimal() and len(asked) < LONGEST_ID):
+    """Return the person's appointment that the URL or form names, if the signed-in user may change it."""
+    raw_id = request.form.get("which", "") or request.args.get("term", "")
+    if not (raw_id.isascii() and raw_id.isdecimal() and len(raw_id) < LONGEST_ID):
         return None
-    found = read.session.get(Holding, int(asked))
-    if found is None or found.person_id != person.id:
+    appointment = read.session.get(Holding, int(raw_id))
+    if appointment is None or appointment.person_id != person.id:
         return None
-    return found if own_rules(read).may_change(found) else None
+    return appointment if own_rules(read).may_change(appointment) else None
 
 
-def undoing_of(holding: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:
-    """Return the command of a form that undoes the end of a holding, or its appointment."""
+def undoing_of(appointment_id: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:
+    """Return the command for a form that undoes an appointment or its end."""
     if form["act"] == GO_ON:
-        return UndoEnd(holding)
+        return UndoEnd(appointment_id)
     reason = whole(clean_text(form.get("why", "")).strip(), LONGEST_REASON)
-    return UndoAppointment(holding, reason or str(_("entered by mistake")))
+    return UndoAppointment(appointment_id, reason or str(_("entered by mistake")))
 
 
 def stored_correction(read: Reading, sent: StoredForm) -> StaffingCommand[Any]:
-    """Convert one of these forms that an earlier release stored."""
+    """Convert a correction form that an earlier release stored into its command."""
     if sent.first("act") == RETURN:
         return UndoDeparture(sent.arguments["person_id"])
-    holding = read.session.get(Holding, int(sent.first("which"))) if sent.first("which").isdecimal() else None
-    if holding is None:
+    appointment = read.session.get(Holding, int(sent.first("which"))) if sent.first("which").isdecimal() else None
+    if appointment is None:
         raise RequestOutdated
     if sent.first("act") != CORRECT:
-        return undoing_of(holding.id, sent.fields)
-    form = fill_from_stored(read, TermForm(read, holding), sent.form)
+        return undoing_of(appointment.id, sent.fields)
+    form = fill_from_stored(read, TermForm(read, appointment), sent.form)
     form.shown = was_shown(sent.fields)
     return form.command()

@@ -1,4 +1,4 @@
-"""The forms on a person's page: name and address, a term's title and days, a transfer, and the last day."""
+"""The forms on a person's page: name and email, a term's title and dates, a transfer, and the last day."""
 
 from __future__ import annotations
 
@@ -116,18 +116,18 @@ class DepartureForm(StaffingForm, RegisterEditForm[Person]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        words = refusal(error)[1]
+        message = refusal(error)[1]
         if isinstance(error, ChangedMeanwhile):
-            words = _(
+            message = _(
                 "%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.",
                 who=self.author_of("end"),
                 value=self.fields["end"].in_words(error.theirs["end"]),
             )
-        self.add_error("end", words)
+        self.add_error("end", message)
 
 
 class TermForm(StaffingForm, RegisterEditForm[Holding]):
-    """Corrects the job title and the days of a holding."""
+    """Corrects the job title and the dates of an appointment."""
 
     title = title_field()
     start = FirstDay(_l("From"))
@@ -135,12 +135,12 @@ class TermForm(StaffingForm, RegisterEditForm[Holding]):
     reason = reason_field(required=False)
 
     def __init__(self, read: Reading, holding: Holding) -> None:
-        known = known_days(read, start=bangkok_date(holding.valid_from), end=last_day(holding.valid_to))
-        super().__init__(holding, known, instance="term")
+        date_variables = known_days(read, start=bangkok_date(holding.valid_from), end=last_day(holding.valid_to))
+        super().__init__(holding, date_variables, instance="term")
 
     @override
-    def values_of(self, holding: Holding, /) -> Mapping[str, object]:
-        return term_fields(holding)
+    def values_of(self, appointment: Holding, /) -> Mapping[str, object]:
+        return term_fields(appointment)
 
     @override
     def lock_record(self, uow: UnitOfWork) -> Holding:
@@ -157,8 +157,8 @@ class TermForm(StaffingForm, RegisterEditForm[Holding]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, words = refusal(error)
-        self.add_error("end" if key == "end" else "start", words)
+        key, message = refusal(error)
+        self.add_error("end" if key == "end" else "start", message)
 
 
 class TransferForm(StaffingForm):
@@ -175,39 +175,47 @@ class TransferForm(StaffingForm):
     reason = reason_field()
 
     def __init__(self, read: Reading, person_id: str) -> None:
-        held = open_holdings(read, person_id)
+        appointments = open_holdings(read, person_id)
         may_staff = POLICY.staffing(read.session, current_user.actor, read.now)
-        titles = directory().group_titles(read.session, {holding.position for holding in held})
+        titles = directory().group_titles(read.session, {appointment.position for appointment in appointments})
         self.person_id = person_id
-        self.holdings = {str(holding.id): titles[holding.position] for holding in held if may_staff(holding.position)}
-        self.held = {holding.position for holding in held or terms_of(read.session, person_id, limit=1)[0]}
-        jobs = {holding.title for holding in held}
+        self.holdings = {
+            str(appointment.id): titles[appointment.position]
+            for appointment in appointments
+            if may_staff(appointment.position)
+        }
+        self.held = {
+            appointment.position for appointment in appointments or terms_of(read.session, person_id, limit=1)[0]
+        }
+        job_titles = {appointment.title for appointment in appointments}
         suggested = {
             "start": bangkok_date(read.now),
             "holding": next(iter(self.holdings)) if len(self.holdings) == 1 else None,
-            "title": jobs.pop() if len(jobs) == 1 else "",  # Most people keep their job title.
+            "title": job_titles.pop() if len(job_titles) == 1 else "",  # Most people keep their job title.
         }
         super().__init__(known_days(read) | suggested, instance="move")
         self.change("holding", choices=self.holdings)
 
     def is_possible(self, read: Reading) -> bool:
-        """Tell whether the person has a position to give up and one to go to."""
+        """Return whether the person has a position to leave and another to move to."""
         return bool(self.holdings) and bool(self.positions(read).find("").options)
 
     def explain_ended(self, read: Reading) -> None:
-        """Say who has ended the chosen position in the meantime, if that is why it cannot be chosen."""
-        chosen = self.control("holding").value()
-        holding = next((term for term in terms_of(read.session, self.person_id)[0] if str(term.id) == chosen), None)
-        if holding is None or holding.valid_to is None or holding in open_holdings(read, self.person_id):
+        """Add an error naming who ended the selected appointment, if that is why it can no longer be selected."""
+        selected_id = self.control("holding").value()
+        appointment = next(
+            (term for term in terms_of(read.session, self.person_id)[0] if str(term.id) == selected_id), None
+        )
+        if appointment is None or appointment.valid_to is None or appointment in open_holdings(read, self.person_id):
             return
-        ((ender, _approver),) = enders_of(read.session, [holding])
-        words = _(
+        ((ended_by, _approver),) = enders_of(read.session, [appointment])
+        message = _(
             "%(who)s has ended this position in the meantime. Last day: %(date)s. What you typed is still here: if the "
             "end is a mistake, undo it on another page and save again.",
-            who=directory().names_of(read.session, [ender]).get(ender, _("Somebody else")),
-            date=long_date(last_day(max(holding.valid_to, holding.valid_from)) or holding.valid_to),
+            who=directory().names_of(read.session, [ended_by]).get(ended_by, _("Somebody else")),
+            date=long_date(last_day(max(appointment.valid_to, appointment.valid_from)) or appointment.valid_to),
         )
-        self.add_error("holding", words)
+        self.add_error("holding", message)
 
     @override
     def positions(self, read: Reading, /) -> Positions:

@@ -1,4 +1,4 @@
-"""Somebody begins at an office: who, in which position, from when; one form for one person."""
+"""The form and pages that appoint one known or new person to a position in an office."""
 
 from __future__ import annotations
 
@@ -71,51 +71,51 @@ class MemberForm(CandidateForm):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, words = refusal(error)
-        self.add_error("name" if key == "person" and not self.person else key, words)
+        key, message = refusal(error)
+        self.add_error("name" if key == "person" and not self.person else key, message)
 
 
 @blueprint.get("/offices/<unit>/people/new")
 @signed_in
 def new_member(unit: str) -> str:
-    """Ask who comes to an office."""
+    """Show the form that adds a staff member to an office."""
     with reading() as read:
-        home = headed(read, unit)
-        positions = _positions(read, home, own_rules(read)) or abort(403)
-        return _page(read, home, MemberForm(read, positions, {}, request.args.get("position", "")))
+        office_record = headed(read, unit)
+        positions = _positions(read, office_record, own_rules(read)) or abort(403)
+        return _page(read, office_record, MemberForm(read, positions, {}, request.args.get("position", "")))
 
 
 @blueprint.post("/offices/<unit>/people/new")
 @signed_in
 def add_member(unit: str) -> str | tuple[str, int] | Response:
-    """Let somebody of the register, or a new person, begin at an office."""
+    """Appoint a person from the register, or a new person, to a position in an office."""
     with reading() as read:
-        home = headed(read, unit)
-        positions = _positions(read, home, own_rules(read)) or abort(403)
+        office_record = headed(read, unit)
+        positions = _positions(read, office_record, own_rules(read)) or abort(403)
         form = MemberForm(read, positions, request.form)
-    office = url_for("staffing.office", unit=unit)
-    if form.save(back=office):
-        return redirect(office, code=303)
+    office_url = url_for("staffing.office", unit=unit)
+    if form.save(back=office_url):
+        return redirect(office_url, code=303)
     with reading() as read:
-        led = None
+        successor_page = None
         if isinstance(form.refusal, PositionTaken):
-            led = lead_to_successor(read, form.command().position, form.refusal, form.end)
-        return led or _page(read, home, form), form.status
+            successor_page = lead_to_successor(read, form.command().position, form.refusal, form.end)
+        return successor_page or _page(read, office_record, form), form.status
 
 
 @converts("staffing.add_member")
-def _stored_member(uow: UnitOfWork, sent: StoredForm) -> StaffingCommand[Any]:
-    positions = _positions(uow, uow.session.get_one(Unit, sent.arguments["unit"]), StaffingRules(uow))
-    if not positions or sent.first("v:position") not in {"", *positions}:
+def _stored_member(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
+    positions = _positions(uow, uow.session.get_one(Unit, stored_form.arguments["unit"]), StaffingRules(uow))
+    if not positions or stored_form.first("v:position") not in {"", *positions}:
         raise RequestOutdated
-    return MemberForm(uow, positions, sent.fields).stored_command(uow, sent)
+    return MemberForm(uow, positions, stored_form.fields).stored_command(uow, stored_form)
 
 
-def _positions(read: Reading, home: Unit, rules: StaffingRules) -> Sequence[str]:
-    """Return the positions of an open office that somebody may fill."""
-    offered = select(Position.code).where(Position.unit == home.code, offered_positions(read.session, read.now))
-    found = read.session.scalars(offered.order_by(Position.code)).all()
-    return list(filter(rules.may_staff, found)) if home.closed_at is None else []
+def _positions(read: Reading, office_record: Unit, rules: StaffingRules) -> Sequence[str]:
+    """Return the positions of an open office that the user may fill."""
+    query = select(Position.code).where(Position.unit == office_record.code, offered_positions(read.session, read.now))
+    codes = read.session.scalars(query.order_by(Position.code)).all()
+    return list(filter(rules.may_staff, codes)) if office_record.closed_at is None else []
 
 
 def _page(read: Reading, home: Unit, form: MemberForm) -> str:

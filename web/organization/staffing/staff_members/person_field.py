@@ -1,4 +1,4 @@
-"""Who comes to a position: somebody of the register, or a new person, asked for in one form."""
+"""The shared form fields for choosing an appointee from the register or entering a new person."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ _NEW: Final = Group(_l("Or a new person"))
 
 
 class ChoiceOnceFound(Choice[str]):
-    """A choice that appears once somebody is chosen in the search of its group."""
+    """A choice that appears once a person is selected in the search field of its group."""
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
@@ -53,7 +53,7 @@ class ChoiceOnceFound(Choice[str]):
 
 
 class CandidateForm(StaffingForm, ABC):
-    """Asks who comes to a position. What was `sent` decides whether it asks about a known name or address."""
+    """Asks who takes up a position, with extra questions if the submitted name or email is already registered."""
 
     person = Search(_l("Person"), required=False, one_of=True, group=_KNOWN)
     present = ChoiceOnceFound(
@@ -74,8 +74,8 @@ class CandidateForm(StaffingForm, ABC):
         super().__init__({**known_days(read), **initial})
         self.unit = split_group(position)[1]
         if namesakes := people_named(read.session, sent.get("v:name", ""), read.now):
-            known = {namesake.person: _told(read, namesake.person) for namesake in namesakes}
-            self.change("same", choices={**known, OTHER: _("somebody else")})
+            namesake_choices = {namesake.person: _told(read, namesake.person) for namesake in namesakes}
+            self.change("same", choices={**namesake_choices, OTHER: _("somebody else")})
         else:
             self.omit("same")
         offer_sharing(read, self, sent.get("v:email", ""))
@@ -91,7 +91,10 @@ class CandidateForm(StaffingForm, ABC):
         return Candidate(name=self.name, email=self.email)
 
     def stored_command(self, read: Reading, sent: StoredForm) -> StaffingCommand[Any]:
-        """Convert such a form that an earlier release stored. A new name overrides text that was left in the search."""
+        """Convert a form that an earlier release stored.
+
+        A new name overrides text that was left in the search field.
+        """
         ignored = "v:person:text" if sent.first("v:name").strip() else ""
         submission = {name: texts for name, texts in sent.form.items() if name != ignored}
         return fill_from_stored(read, self, submission).command()
@@ -102,7 +105,7 @@ class CandidateForm(StaffingForm, ABC):
 
     @override
     def submission(self) -> Submission:
-        """Let a new name count even if the search holds a text by which nobody was chosen."""
+        """Return the inputs, ignoring unresolved text in the search field if a new name was entered."""
         submission = super().submission()
         if "".join(submission.get("v:name", ())).strip() and not any(submission.get("v:person", ())):
             with reading_at_hand() as read:
@@ -120,25 +123,27 @@ class CandidateForm(StaffingForm, ABC):
             self.add_error("person", _("Choose a person, or enter the name of a new person."))
         elif not person:
             check_address(read, self)
-        elif not self.present and (held := _held_words(read, person)):
-            self.add_error("present", _("Say whether this ends: %(positions)s.", positions=held))
+        elif not self.present and (current_positions := _held_words(read, person)):
+            self.add_error("present", _("Say whether this ends: %(positions)s.", positions=current_positions))
 
 
 def _told(read: Reading, person: str) -> str:
-    """Return who somebody is, in words: name, position or when they left, and what they were last."""
-    found = directory().find_choosable(read.session, person, Among(others=Others.EVERYBODY, left=True), read.now)
-    if found is None:
+    """Describe a person by name, current position or departure date, and last position if they have none now."""
+    colleague = directory().find_choosable(read.session, person, Among(others=Others.EVERYBODY, left=True), read.now)
+    if colleague is None:
         return person
-    last = "" if _held_words(read, person) else _last_held(read, person)
-    return " · ".join(filter(None, (found.name, found.title, last)))
+    last_position = "" if _held_words(read, person) else _last_held(read, person)
+    return " · ".join(filter(None, (colleague.name, colleague.title, last_position)))
 
 
 def _last_held(read: Reading, person: str) -> str:
-    holdings, _orders = terms_of(read.session, person, limit=1)
-    return directory().group_title(read.session, holdings[0].position) if holdings else ""
+    appointments, _orders = terms_of(read.session, person, limit=1)
+    return directory().group_title(read.session, appointments[0].position) if appointments else ""
 
 
 def _held_words(read: Reading, person: str) -> str:
-    """Return what somebody is today, in words; empty for one without a position."""
-    held = [one for one in directory().capacities_of(read.session, person, read.now) if not one.acting]
-    return ", ".join(one.title for one in held)
+    """Return the titles of a person's current positions, or "" if there are none."""
+    capacities = [
+        capacity for capacity in directory().capacities_of(read.session, person, read.now) if not capacity.acting
+    ]
+    return ", ".join(capacity.title for capacity in capacities)

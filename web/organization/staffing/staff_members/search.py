@@ -1,4 +1,4 @@
-"""Finding a person among any number of them, by parts of name, position, office or address."""
+"""The page that searches for people by part of their name, position, office or email address."""
 
 from __future__ import annotations
 
@@ -27,38 +27,40 @@ MAX_MATCHES: Final = 5_000
 @blueprint.get("/offices/<unit>/people")
 @signed_in
 def people(unit: str) -> str:
-    """Ask whom to find; who is near stands there already."""
+    """Show the search form with the people of the unit already listed."""
     return _page(unit, "")
 
 
 @blueprint.post("/offices/<unit>/people")
 @signed_in
 def found_people(unit: str) -> str:
-    """Show who was found; sent as a form, because a name does not belong into an address."""
+    """Show the search results. The query is posted so that names do not appear in URLs."""
     return _page(unit, request.form.get("text", "")[:LONGEST])
 
 
 def _page(unit: str, text: str) -> str:
     with reading() as read:
-        home = headed(read, unit)
-        everybody = Others.EVERYBODY if unit == NATION else Others.NOBODY
-        among = Among(areas=places_of(read.session, unit, read.now) or (), others=everybody, left=True)
+        office = headed(read, unit)
+        outsiders = Others.EVERYBODY if unit == NATION else Others.NOBODY
+        scope = Among(areas=places_of(read.session, unit, read.now) or (), others=outsiders, left=True)
         limit = page_number(values=request.values) * PAGE_SIZE + 1
-        found = find_people(read.session, text, among, read.now, limit=limit, candidates=MAX_MATCHES)
-        page = offset_page("page", len(found.people), values=request.values)
-        shown = page.slice(found.people)
-        coming = next_holdings(read.session, [one.person for one in shown if not one.posts], read.now)
-        held = {post.position for one in shown for post in one.posts}
-        titles = directory().group_titles(read.session, held | {holding.position for holding in coming.values()})
+        results = find_people(read.session, text, scope, read.now, limit=limit, candidates=MAX_MATCHES)
+        page = offset_page("page", len(results.people), values=request.values)
+        page_people = page.slice(results.people)
+        upcoming = next_holdings(read.session, [match.person for match in page_people if not match.posts], read.now)
+        positions = {post.position for match in page_people for post in match.posts}
+        titles = directory().group_titles(
+            read.session, positions | {appointment.position for appointment in upcoming.values()}
+        )
         return render_template(
             "staffing/people.html",
-            home=home,
-            name=unit_name(home, language=language()),
+            home=office,
+            name=unit_name(office, language=language()),
             text=text,
-            people=shown,
+            people=page_people,
             page=UncountedPage("page", page.number, has_next=page.next is not None),
-            is_truncated=found.more and page.next is None,
-            coming=coming,
+            is_truncated=results.more and page.next is None,
+            coming=upcoming,
             now=read.now,
             titles=titles,
             last_day=last_day,

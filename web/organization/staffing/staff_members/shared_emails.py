@@ -1,4 +1,4 @@
-"""An address that somebody else has is asked about before it is saved: offices share some, others are mistyped."""
+"""Asks for confirmation of an email address that is already in use, since it may be shared or mistyped."""
 
 from __future__ import annotations
 
@@ -29,17 +29,17 @@ def email_field(*, group: Group | None = None) -> Text:
 
 def sharing_field(*, group: Group | None = None) -> Checkbox:
     """Return the field `shared`, by which the user confirms that an address is shared."""
-    follows = _l(
+    consequences = _l(
         "Each will see the other's emails, including password links. The person who already signs in with this "
         "address can keep doing so. The other must use their six-digit account name."
     )
-    field = Checkbox(_l("The address is right: they share it"), hint=follows, stored=False)
+    field = Checkbox(_l("The address is right: they share it"), hint=consequences, stored=False)
     field.group = group
     return field
 
 
 def offer_sharing(read: Reading, form: Form, email: str, person: str = "") -> None:
-    """Leave the field `shared` out, unless others have the address that was typed for a person or for a new one."""
+    """Omit the field `shared` unless other people already have the entered address."""
     if not _others(read, email, person):
         form.omit("shared")
 
@@ -50,12 +50,13 @@ def check_address(read: Reading, form: Form, person: str = "") -> None:
         return
     if others := _others(read, form.values["email"], person):
         names = ", ".join(others[:_NAMED]) + (" …" if len(others) > _NAMED else "")
-        words = _("%(names)s has this address already. Correct it, or tick below that they share it.", names=names)
-        form.add_error("email", words)
+        message = _("%(names)s has this address already. Correct it, or tick below that they share it.", names=names)
+        form.add_error("email", message)
 
 
 def _others(read: Reading, email: str, person: str) -> Sequence[str]:
-    known = read.session.get(Person, person) if person else None
-    if not email.strip() or (known is not None and known.email == email.strip().lower()):
+    """Return the names of others with this address, unless it is empty or already this person's."""
+    existing_person = read.session.get(Person, person) if person else None
+    if not email.strip() or (existing_person is not None and existing_person.email == email.strip().lower()):
         return ()
     return others_at(read.session, email, read.now, without=person)

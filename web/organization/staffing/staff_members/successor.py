@@ -1,4 +1,4 @@
-"""Somebody follows in a position: who comes, from when; whoever is there ends the day before and leaves the work."""
+"""The pages that name a successor. The current holder's term ends the day before, and their tasks pass on."""
 
 from __future__ import annotations
 
@@ -43,12 +43,12 @@ from workflows.organization.staffing.appointments import NameSuccessor
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
 
-_PREPARED_FROM: Final = 4  # in this month the transfers of October begin to be known
+_PREPARED_FROM: Final = 4  # The month from which October's transfers become known.
 _LONGEST_ID: Final = 18
 
 
 class SuccessorForm(CandidateForm):
-    """Names the successor of the holder of `leaving`, who can also take over that person's other positions."""
+    """Names the successor to the appointment `leaving`, who can also take over the holder's other positions."""
 
     start = TransferDay(_l("First day"))
     also = Checklist[str](_l("Also succeeds as"), required=False)
@@ -58,21 +58,21 @@ class SuccessorForm(CandidateForm):
     def __init__(
         self, read: Reading, position: str, leaving: Holding | None, rules: StaffingRules, sent: Mapping[str, str]
     ) -> None:
-        beside = _beside(read, leaving, rules)
+        related = _beside(read, leaving, rules)
         self.position = position
         self.after = leaving.id if leaving is not None else None
-        self.suggested_also = [str(holding.id) for holding in beside]
+        self.suggested_also = [str(appointment.id) for appointment in related]
         self.suggested_reason = str(_("yearly appointments and transfers"))
         initial = {"start": _likely_start(read, leaving), "reason": self.suggested_reason, "also": self.suggested_also}
         super().__init__(read, position, sent, initial)
-        if beside:
-            titles = directory().group_titles(read.session, [holding.position for holding in beside])
-            self.change("also", choices={str(holding.id): titles[holding.position] for holding in beside})
+        if related:
+            titles = directory().group_titles(read.session, [appointment.position for appointment in related])
+            self.change("also", choices={str(appointment.id): titles[appointment.position] for appointment in related})
         else:
             self.omit("also")
 
     def take_over(self, read: Reading, typed: Raw) -> None:
-        """Show what was typed into the form for a new member, without checking it."""
+        """Prefill this form with the input from the new member form, without validating it."""
         suggested = {"v:reason": [self.suggested_reason], "v:also": self.suggested_also}
         self.bound = self._task_form(read).open({}, {**typed, **suggested})
 
@@ -96,16 +96,16 @@ class SuccessorForm(CandidateForm):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, words = refusal(error)
+        key, message = refusal(error)
         if isinstance(error, PeriodRefused):
-            words = str(_("The current holder started after this date."))
-        self.add_error(key if key == "person" else "start", words)
+            message = str(_("The current holder started after this date."))
+        self.add_error(key if key == "person" else "start", message)
 
 
 @blueprint.get("/positions/<position>/successor")
 @signed_in
 def successor(position: str) -> str:
-    """Ask who follows in a position, and from when."""
+    """Show the form for the successor to a position and their first day."""
     with reading() as read:
         check_position(read, position)
         leaving = _leaving(read, position)
@@ -115,7 +115,7 @@ def successor(position: str) -> str:
 @blueprint.post("/positions/<position>/successor")
 @signed_in
 def follow(position: str) -> str | tuple[str, int] | Response:
-    """Let somebody follow in a position."""
+    """Appoint the successor to a position."""
     with reading() as read:
         check_position(read, position)
         leaving = _leaving(read, position)
@@ -128,72 +128,78 @@ def follow(position: str) -> str | tuple[str, int] | Response:
 
 
 @converts("staffing.follow")
-def _stored_succession(uow: UnitOfWork, sent: StoredForm) -> StaffingCommand[Any]:
-    position, after = sent.arguments["position"], _holding_id(sent.fields)
+def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
+    position, after = stored_form.arguments["position"], _holding_id(stored_form.fields)
     leaving = _holder(uow, position, after)
     if after is not None and leaving is None:
         raise RequestOutdated
-    return SuccessorForm(uow, position, leaving, StaffingRules(uow), sent.fields).stored_command(uow, sent)
+    return SuccessorForm(uow, position, leaving, StaffingRules(uow), stored_form.fields).stored_command(
+        uow, stored_form
+    )
 
 
-def lead_to_successor(read: Reading, position: str, refused: PositionTaken, last_day: object) -> str | None:
-    """Return the page for a successor with what was typed on another form, where the present holder is in the way."""
+def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_day: object) -> str | None:
+    """Return the successor page, prefilled from a form that failed because the position has a current holder."""
     leaving = _leaving(read, position)
-    if leaving is None or leaving.person_id != refused.facts.get("by"):
+    if leaving is None or leaving.person_id != error.facts.get("by"):
         return None
     form = SuccessorForm(read, position, leaving, own_rules(read), request.form)
     form.take_over(read, request.form.to_dict(flat=False))
-    who = directory().names_of(read.session, [leaving.person_id])[leaving.person_id]
-    said = [
+    holder_name = directory().names_of(read.session, [leaving.person_id])[leaving.person_id]
+    sentences = [
         _(
             "%(who)s holds this position. The new person will succeed them: check what you have typed, and save it "
             "here.",
-            who=who,
+            who=holder_name,
         )
     ]
     if last_day:
-        said.append(
+        sentences.append(
             _("Enter the last day, %(date)s, on the person's page afterwards.", date=long_date(as_day(last_day)))
         )
-    return _page(read, position, leaving, form, led=" ".join(map(str, said)))
+    return _page(read, position, leaving, form, led=" ".join(map(str, sentences)))
 
 
 def _leaving(read: Reading, position: str) -> Holding | None:
-    """Return whose term ends: the one that address or form names, else the holder where there can be only one."""
+    """Return the appointment that the URL or form names, or else that of a position's sole holder."""
     after = _holding_id(request.values)
-    found = _holder(read, position, after)
-    return abort(404) if after is not None and found is None else found
+    appointment = _holder(read, position, after)
+    return abort(404) if after is not None and appointment is None else appointment
 
 
 def _holding_id(form: Mapping[str, str]) -> int | None:
-    asked = form.get("after", "")
-    return int(asked) if asked.isascii() and asked.isdecimal() and len(asked) <= _LONGEST_ID else None
+    raw_id = form.get("after", "")
+    return int(raw_id) if raw_id.isascii() and raw_id.isdecimal() and len(raw_id) <= _LONGEST_ID else None
 
 
-def _holder(read: Reading, position: str, after: int | None) -> Holding | None:
-    goes_on = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
-    held = select(Holding).where(Holding.position == position, Holding.valid_from <= read.now, goes_on)
-    if after is not None:
-        return read.session.scalars(held.where(Holding.id == after)).first()
-    return read.session.scalars(held).first() if role_of(split_group(position)[0]).sole else None
+def _holder(read: Reading, position: str, appointment_id: int | None) -> Holding | None:
+    not_ended = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
+    query = select(Holding).where(Holding.position == position, Holding.valid_from <= read.now, not_ended)
+    if appointment_id is not None:
+        return read.session.scalars(query.where(Holding.id == appointment_id)).first()
+    return read.session.scalars(query).first() if role_of(split_group(position)[0]).sole else None
 
 
 def _beside(read: Reading, leaving: Holding | None, rules: StaffingRules) -> Sequence[Holding]:
-    """Return what else the person holds there, which goes along: a governor may head the cluster."""
+    """Return the holder's other appointments that can pass on too, such as a governor's post as cluster head."""
     if leaving is None:
         return ()
     home = home_of(leaving.position)
     homes = {home, provinces()[home].cluster if home in provinces() and provinces()[home].leads else home}
-    goes_on = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
-    theirs = select(Holding).where(
-        Holding.person_id == leaving.person_id, Holding.id != leaving.id, Holding.valid_from <= read.now, goes_on
+    not_ended = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
+    query = select(Holding).where(
+        Holding.person_id == leaving.person_id, Holding.id != leaving.id, Holding.valid_from <= read.now, not_ended
     )
-    found = read.session.scalars(theirs.order_by(Holding.id)).all()
-    return [one for one in found if home_of(one.position) in homes and rules.may_staff(one.position)]
+    appointments = read.session.scalars(query.order_by(Holding.id)).all()
+    return [
+        appointment
+        for appointment in appointments
+        if home_of(appointment.position) in homes and rules.may_staff(appointment.position)
+    ]
 
 
 def _likely_start(read: Reading, leaving: Holding | None) -> dt.date:
-    """Return the day after the known end, 1 October where transfers are being prepared, else today."""
+    """Suggest the day after a known end, else 1 October during the transfer season, else today."""
     today = bangkok_date(read.now)
     if leaving is None:
         return today
@@ -216,5 +222,7 @@ def _page(read: Reading, position: str, leaving: Holding | None, form: Successor
         titles=directory().group_titles(read.session, [order.position for order in orders]),
         form=form,
         led=led,
-        outside=bool(rules.actions(begins=[position, *(one.position for one in _beside(read, leaving, rules))])),
+        outside=bool(
+            rules.actions(begins=[position, *(appointment.position for appointment in _beside(read, leaving, rules))])
+        ),
     )

@@ -1,4 +1,4 @@
-"""A person: every position held, and what changes: name and address, another position, the end."""
+"""The page of a person, with their positions and the forms for corrections, transfers and departures."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY, StaffingRules
 
 AT_ONCE: Final = "at_once"
-"""The act by which somebody whose last day is today leaves now, and not at midnight."""
+"""The action that makes a person whose last day is today leave immediately instead of at midnight."""
 
 
 @blueprint.get("/people/<person_id>")
@@ -67,18 +67,18 @@ def person(person_id: str) -> str:
 @blueprint.post("/people/<person_id>")
 @signed_in
 def change_person(person_id: str) -> str | tuple[str, int] | Response:
-    """Correct a person, let them move to another position, or leave; put right what was entered by mistake."""
-    act = request.form.get("act", "")
-    if act in ACTS - {CORRECT}:
-        return _undo(person_id, act)
-    if act == AT_ONCE:
+    """Correct a person's details, transfer them, record their departure, or undo a mistake."""
+    action = request.form.get("act", "")
+    if action in ACTS - {CORRECT}:
+        return _undo(person_id, action)
+    if action == AT_ONCE:
         return _leave_at_once(person_id)
     with reading() as read:
-        found = _known(read, person_id)
-        if act == CORRECT:
-            form: StaffingForm = TermForm(read, chosen_holding(read, found) or abort(403))
+        member = _known(read, person_id)
+        if action == CORRECT:
+            form: StaffingForm = TermForm(read, chosen_holding(read, member) or abort(403))
         else:
-            form = _form(read, found, request.form)
+            form = _form(read, member, request.form)
     if form.save():
         return redirect(url_for("staffing.person", person_id=person_id), code=303)
     with reading() as read:
@@ -88,45 +88,45 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
 
 
 @converts("staffing.change_person")
-def _stored_change(uow: UnitOfWork, sent: StoredForm) -> StaffingCommand[Any]:
-    if sent.first("act") in ACTS:
-        return stored_correction(uow, sent)
-    form = _form(uow, get_person(uow.session, sent.arguments["person_id"]), sent.fields)
+def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
+    if stored_form.first("act") in ACTS:
+        return stored_correction(uow, stored_form)
+    form = _form(uow, get_person(uow.session, stored_form.arguments["person_id"]), stored_form.fields)
     if isinstance(form, RegisterEditForm):
-        form.shown = was_shown(sent.fields)
-    return fill_from_stored(uow, form, sent.form).command()
+        form.shown = was_shown(stored_form.fields)
+    return fill_from_stored(uow, form, stored_form.form).command()
 
 
-def _form(read: Reading, found: Person, sent: Mapping[str, str]) -> StaffingForm:
-    if sent.get("act") == "move":
-        return TransferForm(read, found.id)
-    if sent.get("act") == "correct":
-        return PersonForm(read, found, sent.get("v:email", ""))
-    return DepartureForm(read, found)
+def _form(read: Reading, member: Person, submitted: Mapping[str, str]) -> StaffingForm:
+    if submitted.get("act") == "move":
+        return TransferForm(read, member.id)
+    if submitted.get("act") == "correct":
+        return PersonForm(read, member, submitted.get("v:email", ""))
+    return DepartureForm(read, member)
 
 
-def _undo(person_id: str, act: str) -> Response:
+def _undo(person_id: str, action: str) -> Response:
     """Undo a departure, an appointment or the end of a term."""
     with reading() as read:
-        found = _known(read, person_id)
+        member = _known(read, person_id)
         command: StaffingCommand[Any] = UndoDeparture(person_id)
-        if act != RETURN:
-            command = undoing_of((chosen_holding(read, found) or abort(403)).id, request.form)
+        if action != RETURN:
+            command = undoing_of((chosen_holding(read, member) or abort(403)).id, request.form)
     try:
         submit_and_confirm(command)
-    except DomainError as refused:
-        flash(refusal(refused)[1], "due")
+    except DomainError as error:
+        flash(refusal(error)[1], "due")
     return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 
 def _leave_at_once(person_id: str) -> Response:
-    """End the last day of somebody now: from this moment on the account opens nothing."""
+    """End a person's last day now, which disables their account immediately."""
     with reading() as read:
         name = _known(read, person_id).name
     try:
         has_left = submit_change(EndLastDay(person_id))
-    except DomainError as refused:
-        flash(refusal(refused)[1], "due")
+    except DomainError as error:
+        flash(refusal(error)[1], "due")
     else:
         if has_left:
             flash(_("%(who)s has left. The account can no longer be used.", who=name), "done")
@@ -134,58 +134,65 @@ def _leave_at_once(person_id: str) -> Response:
 
 
 def _known(read: Reading, person_id: str, *, only_reads: bool = False) -> Person:
-    """Return a person who has or had a position where the signed-in person heads; auditors read of everybody."""
+    """Return a person who has or had a position under the signed-in user. Auditors may read anyone."""
     audits = only_reads and POLICY.audits(read.session, current_user.actor, read.now)
     if not audits and not own_rules(read).manages(person_id):
         abort(403)
     return read.session.get(Person, person_id) or abort(404)
 
 
-def _hints(rules: StaffingRules, found: Person, chosen: Holding | None, staffed: Collection[str]) -> dict[str, str]:
+def _hints(
+    rules: StaffingRules, member: Person, appointment: Holding | None, staffed: Collection[str]
+) -> dict[str, str]:
     """Return the actions that each form of the page can count as, so that it can say who has to approve."""
-    moves_outside = administers(current_user.actor.groups) or any(province_of(home_of(one)) for one in staffed)
+    moves_outside = administers(current_user.actor.groups) or any(
+        province_of(home_of(position)) for position in staffed
+    )
     actions = {
-        "correct": ["account_access", *rules.rename_actions([found.id])],
+        "correct": ["account_access", *rules.rename_actions([member.id])],
         "move": ["appoint"] if moves_outside else [],
-        RETURN: rules.undo_departure_actions(found),
-        "leave": rules.departure_actions(found.id),
+        RETURN: rules.undo_departure_actions(member),
+        "leave": rules.departure_actions(member.id),
     }
-    if chosen is not None:
-        actions[CORRECT] = rules.actions(begins=[chosen.position], ends=[chosen.position])
-        actions[GO_ON], actions[CALL_OFF] = rules.undo_end_actions(chosen), rules.undo_appointment_actions(chosen)
+    if appointment is not None:
+        actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
+        actions[GO_ON], actions[CALL_OFF] = (
+            rules.undo_end_actions(appointment),
+            rules.undo_appointment_actions(appointment),
+        )
     return {form: " ".join(names) for form, names in actions.items()}
 
 
 def _page(read: Reading, found: Person, refused: StaffingForm | None = None) -> str:
     session = read.session
-    moving = refused if isinstance(refused, TransferForm) else TransferForm(read, found.id)
-    holdings, orders = terms_of(session, found.id)
-    terms = as_terms(read, [*holdings, *orders])
+    transfer_form = refused if isinstance(refused, TransferForm) else TransferForm(read, found.id)
+    appointments, orders = terms_of(session, found.id)
+    terms = as_terms(read, [*appointments, *orders])
     rules = own_rules(read)
     may_leave = rules.may_record_departure(found)
-    may = set(filter(rules.may_staff, {term.position for term in terms}))
+    editable_positions = set(filter(rules.may_staff, {term.position for term in terms}))
     corrections = corrections_of(session, found, limit=20)
-    chosen = chosen_holding(read, found)
-    mending = TermForm(read, chosen) if chosen is not None else None
+    appointment = chosen_holding(read, found)
+    term_form = TermForm(read, appointment) if appointment is not None else None
     return render_template(
         "staffing/person.html",
         person=found,
         last_day=last_day(found.left_at),
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
-        may=may,
-        staffers=who_staffs(read, {term.position for term in terms if not term.over} - may),
+        may=editable_positions,
+        staffers=who_staffs(read, {term.position for term in terms if not term.over} - editable_positions),
         audits=POLICY.audits(session, current_user.actor, read.now),
-        can_move=moving is refused or moving.is_possible(read),
+        can_move=transfer_form is refused or transfer_form.is_possible(read),
         can_leave=isinstance(refused, DepartureForm) or may_leave,
         leaves_tonight=may_leave and leaves_tonight(found, read.now),
         correcting=refused if isinstance(refused, PersonForm) else PersonForm(read, found),
-        moving=moving,
+        moving=transfer_form,
         leaving=refused if isinstance(refused, DepartureForm) else DepartureForm(read, found),
-        hints=_hints(rules, found, chosen, may),
+        hints=_hints(rules, found, appointment, editable_positions),
         can_return=rules.may_undo_departure(found),
-        chosen=chosen.id if chosen is not None else None,
-        mending=refused if isinstance(refused, TermForm) else mending,
+        chosen=appointment.id if appointment is not None else None,
+        mending=refused if isinstance(refused, TermForm) else term_form,
         corrections=as_corrected(corrections),
         names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)),
     )
