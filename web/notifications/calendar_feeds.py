@@ -54,7 +54,9 @@ def feed(secret: str) -> Response:
         entry = read.session.scalar(select(Address).where(Address.channel == FEED, Address.lookup == lookup_of(secret)))
         if entry is None or not is_active(read.session, entry.person_id, read.now):
             abort(404)
-        person, entry_id, last_used_at = entry.person_id, entry.id, entry.used_at
+        person = entry.person_id
+        entry_id = entry.id
+        last_used_at = entry.used_at
         with force_locale(wishes_of(read.session, person).language):
             content = icalendar_bytes(calendar_of(read, person))
         now = read.now

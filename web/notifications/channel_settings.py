@@ -48,7 +48,8 @@ blueprint = Blueprint("own_addresses", __name__)
 @signed_in
 def new_feed() -> str | tuple[str, int]:
     """Create a new secret URL for the person's calendar feed, and revoke the previous one."""
-    secret, person = secrets.token_urlsafe(32), current_user.person_id
+    secret = secrets.token_urlsafe(32)
+    person = current_user.person_id
 
     def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == FEED))
@@ -63,7 +64,9 @@ def new_feed() -> str | tuple[str, int]:
 @signed_in
 def new_webhook() -> str | tuple[str, int]:
     """Set the webhook that receives the person's notifications, replacing any previous one."""
-    url, person, settings = request.form.get("url", "").strip(), current_user.person_id, composition().settings
+    url = request.form.get("url", "").strip()
+    person = current_user.person_id
+    settings = composition().settings
     try:
         check(url, settings.webhook_hosts)
     except AddressForbidden:
@@ -90,7 +93,8 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
     """Issue a code that the person sends to the installation's LINE account to link their own account."""
     if not composition().settings.line_token:
         return _not_set_up()
-    code, person = f"{secrets.randbelow(10**8):08}", current_user.person_id
+    code = f"{secrets.randbelow(10**8):08}"
+    person = current_user.person_id
 
     def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == LINE_CODE))
@@ -108,7 +112,9 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 @signed_in
 def new_browser() -> AnyResponse:
     """Register this browser for web push, with the endpoint and keys of its subscription."""
-    form, person, settings = request.form, current_user.person_id, composition().settings
+    form = request.form
+    person = current_user.person_id
+    settings = composition().settings
     if settings.push_key is None:
         return _not_set_up()
     keys = {name: form.get(name, "")[:LONGEST_KEY] for name in ("p256dh", "auth")}

@@ -36,7 +36,8 @@ class Reply:
 
 def hear(uow: UnitOfWork, event: dict[str, Any]) -> Reply | None:
     """Link a user who has sent a code, or unlink a user who has unfollowed the account."""
-    source, message = event.get("source"), event.get("message")
+    source = event.get("source")
+    message = event.get("message")
     user = source.get("userId") if isinstance(source, dict) else None
     if not isinstance(user, str) or not user:
         return None

@@ -105,23 +105,22 @@ def show() -> str:
 @signed_in
 def save() -> Response:
     """Save the preferences. Settings that the page does not offer stay unchanged."""
-    person, form = current_user.person_id, request.form
-    ticked, kinds = set(form.getlist("tell")), _own_kinds()
+    person = current_user.person_id
+    form = request.form
+    ticked = set(form.getlist("tell"))
+    kinds = _own_kinds()
 
     def store_preferences(uow: UnitOfWork) -> str | None:
         before = wishes_of(uow.session, person)
         available = open_channels(uow.session, person)
+
+        def is_selected(kind: MessageKind, channel: Channel) -> bool:
+            if channel in available and kind in kinds:
+                return f"{kind}:{channel}" in ticked
+            return channel in before.channels(kind)
+
         choices = {
-            str(kind): tuple(
-                channel
-                for channel in Channel
-                if (
-                    f"{kind}:{channel}" in ticked
-                    if channel in available and kind in kinds
-                    else channel in before.channels(kind)
-                )
-            )
-            for kind in MessageKind
+            str(kind): tuple(channel for channel in Channel if is_selected(kind, channel)) for kind in MessageKind
         }
         default_channels = before.choices.get(EVERY_KIND, ())
         preferences = Wishes(
@@ -144,8 +143,11 @@ def save() -> Response:
 @signed_in
 def add_mute() -> Response | tuple[str, int]:
     """Mute a plan or cycle for a while."""
-    person, form = current_user.person_id, request.form
-    key, reason, days = form.get("about", "")[:LONGEST_KEY], form.get("reason", ""), form.get("days", "")
+    person = current_user.person_id
+    form = request.form
+    key = form.get("about", "")[:LONGEST_KEY]
+    reason = form.get("reason", "")
+    days = form.get("days", "")
     mute_days = int(days) if days in {str(choice) for choice in SILENCES} else SILENCES[0]
 
     def store_mute(uow: UnitOfWork) -> None:
@@ -199,7 +201,9 @@ def choose(uow: UnitOfWork, person: str, channel: Channel) -> None:
 
 def settings_page(read: Reading, *, fresh: Fresh | None = None, typed: MuteTyped | None = None) -> str:
     """Render the settings page, with any newly created secrets or rejected input."""
-    person, settings, typed = current_user.person_id, composition().settings, typed or MuteTyped()
+    person = current_user.person_id
+    settings = composition().settings
+    typed = typed or MuteTyped()
     row = read.session.get(Person, person)
     muted = mutes_of(read.session, person, read.now)
     subjects = composition().panels.subjects(read, [mute.business_key for mute in muted])

@@ -159,7 +159,14 @@ def _form(read: Reading, selection: Asked, initial: Mapping[str, object] | None 
 def _save(selection: Asked, form: TemplateForm) -> Saved[None] | None:
     def command() -> ChangeMessageText:
         text = form.text()
-        return ChangeMessageText(selection.name, selection.language, text.subject, text.body, form.version, form.reason)
+        return ChangeMessageText(
+            name=selection.name,
+            language=selection.language,
+            subject=text.subject,
+            body=text.body,
+            seen=form.version,
+            reason=form.reason,
+        )
 
     if (draft := selection.draft) is None:
         return form.submit_change(command)
@@ -226,7 +233,8 @@ def _page(
 
 def _asked(read: Reading) -> Asked:
     """Return the requested template. An unknown name or language falls back to the default."""
-    name, language = request.values.get("name", ""), request.values.get("language", "")
+    name = request.values.get("name", "")
+    language = request.values.get("language", "")
     valid_name = name if name in MESSAGE_TEXTS else MESSAGE
     return Asked(valid_name, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
 
@@ -295,9 +303,11 @@ def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter
 
 def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
     """Return the facts that the sentence of this kind of message needs."""
-    calendar, user_id = read_calendar(read.session, (NATION,)), current_user.person_id
+    calendar = read_calendar(read.session, (NATION,))
+    user_id = current_user.person_id
     day = calendar.days_off.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
-    due, note = calendar.due_moment(day).isoformat(), _("Time for a second reading")
+    due = calendar.due_moment(day).isoformat()
+    note = _("Time for a second reading")
     if kind in OF_PROCESSES:
         step = _("Hold the public hearing")
         return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step}

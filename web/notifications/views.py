@@ -238,7 +238,8 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
 
 def _may_see_task(message: Message) -> bool:
     facts = message.facts
-    assignee, group = facts.get("assignee"), facts.get("group")
+    assignee = facts.get("assignee")
+    group = facts.get("group")
     is_by_name = assignee is None and not group and is_owner(message)
     return assignee == current_user.person_id or is_by_name or group in current_user.actor.groups
 

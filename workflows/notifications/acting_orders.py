@@ -49,9 +49,11 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
 def tell_of_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:
     """Urgently notify a substitute that someone else has ended their assignment early or cancelled it."""
     if isinstance(row, Absence):
-        person, order = row.substitute_id, next(iter(orders_of(session, [row.id])), None)
+        person = row.substitute_id
+        order = next(iter(orders_of(session, [row.id])), None)
     else:
-        person, order = row.person_id, row
+        person = row.person_id
+        order = row
     facts: dict[str, object] = {"as": "concerned", "ended": True, "by": by, "from": row.valid_from.isoformat()}
     facts["until"] = (row.valid_to or now).isoformat()
     if order is not None:
@@ -90,7 +92,8 @@ def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | N
         # An absence has its own notice.
         facts_by_person = dict.fromkeys(holders if row.absence_id is None else (), facts)
         facts_by_person[row.person_id] = facts | {"own": True}
-    key, kind = f"other-end:{uuid.uuid4().hex}", MessageKind.ACTED_FOR
+    key = f"other-end:{uuid.uuid4().hex}"
+    kind = MessageKind.ACTED_FOR
     notices = [
         Notice(person_id=person, kind=kind, key=key, facts=facts_by_person[person], urgent=True)
         for person in sorted(facts_by_person)

@@ -32,10 +32,7 @@ def open_gatherings(session: Session, persons: Collection[str], now: dt.datetime
 def is_newest(*, unread: bool) -> ColumnElement[bool]:
     """Return the condition that a notification is ungrouped, or is the newest (unread) one in its group."""
     other = aliased(Notification)
-    newer = exists().where(
-        other.person_id == _N.person_id,
-        other.gathered_at == _N.gathered_at,
-        other.id > _N.id,
-        *([other.read_at.is_(None)] if unread else []),
-    )
+    newer = exists().where(other.person_id == _N.person_id, other.gathered_at == _N.gathered_at, other.id > _N.id)
+    if unread:
+        newer = newer.where(other.read_at.is_(None))
     return or_(_N.gathered_at.is_(None), ~newer)

@@ -208,7 +208,9 @@ def mark_read(session: Session, person_id: str, message_id: int, *, now: dt.date
 
 def mark_all_read(session: Session, person_id: str, *, now: dt.datetime, upto: int | None = None) -> int:
     """Mark a person's notifications as read, up to the newest that they have seen, and return the count."""
-    condition = and_(_N.person_id == person_id, _UNREAD, *([] if upto is None else [_N.id <= upto]))
+    condition = and_(_N.person_id == person_id, _UNREAD)
+    if upto is not None:
+        condition = and_(condition, _N.id <= upto)
     count = session.scalar(select(_HOW_MANY).select_from(Notification).where(condition))
     session.connection().execute(update(Notification).where(condition).values(read_at=now))
     return int(count or 0)

@@ -39,7 +39,8 @@ def keep_back(session: Session, person: str, business_key: str, *, now: dt.datet
     ]
     if not muted:
         return 0
-    deliveries, messages = {delivery for delivery, _message in muted}, {message for _delivery, message in muted}
+    deliveries = {delivery for delivery, _message in muted}
+    messages = {message for _delivery, message in muted}
     return _keep_back(session, messages, _D.id.in_(deliveries), reason=MUTED, now=now)
 
 

@@ -51,18 +51,21 @@ def plan(
         urgent: Whether it bypasses the digest and waits only for the end of quiet hours.
         named: The channels that a rule requires. If the recipient has none of them, their preferences apply.
     """
-    is_new_task, new_task_timing = kind is MessageKind.NEW_TASK, reach.wishes.new_tasks
+    is_new_task = kind is MessageKind.NEW_TASK
+    new_task_timing = reach.wishes.new_tasks
     if is_new_task and new_task_timing is NewTasks.LIST:
         return []
     preferred = [channel for channel in reach.wishes.channels(kind) if channel in reach.open]
     required = [channel for channel in OUTWARD if channel in named]
-    channels = (
-        ([channel for channel in required if channel in reach.open] or preferred) if required or not named else []
-    )
-    digest = (new_task_timing is NewTasks.MORNING if is_new_task else reach.wishes.digest) and not urgent
-    send_at = (
-        next_morning(now) if digest else after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, reach.wishes.quiet)
-    )
+    channels: list[Channel] = []  # Stays empty if the rule names no external channel.
+    if required or not named:
+        channels = [channel for channel in required if channel in reach.open] or preferred
+    prefers_digest = new_task_timing is NewTasks.MORNING if is_new_task else reach.wishes.digest
+    digest = prefers_digest and not urgent
+    if digest:
+        send_at = next_morning(now)
+    else:
+        send_at = after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, reach.wishes.quiet)
     return [Leaving(channel, send_at, digest) for channel in channels]
 
 

@@ -59,7 +59,8 @@ class Webhook:
 
     def _tell(self, ask: Asker, letter: Letter, target: Target) -> None:
         body = json.dumps(as_data(letter), ensure_ascii=False, separators=(",", ":")).encode()
-        key, now = f"msg_{letter.parcel.key.hex}", int(self._clock.now().timestamp())
+        key = f"msg_{letter.parcel.key.hex}"
+        now = int(self._clock.now().timestamp())
         try:
             secret = self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.WEBHOOK])
         except SealBroken as error:
@@ -133,6 +134,7 @@ def as_data(letter: Letter) -> dict[str, Any]:
 
 def _line_text(rendered: Letter) -> str:
     """Return the subject, as many details as fit, and the complete link."""
-    subject, url = truncate(rendered.subject, LONGEST_TEXT // 2), in_external_browser(rendered.url)
+    subject = truncate(rendered.subject, LONGEST_TEXT // 2)
+    url = in_external_browser(rendered.url)
     details = rendered.details(LONGEST_TEXT - utf16_length(f"{subject}\n\n{url}"))
     return "\n".join(filter(None, [subject, details, url]))

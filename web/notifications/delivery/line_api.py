@@ -51,7 +51,8 @@ class LineApi:
     """Makes requests for the installation's official account. Every method raises `LineError` on failure."""
 
     def __init__(self, settings: Settings) -> None:
-        self._base_url, self._token = settings.line_api, settings.line_token
+        self._base_url = settings.line_api
+        self._token = settings.line_token
 
     def push(self, user: str, text: str, *, retry_key: str) -> None:
         """Send a message. LINE discards a repeat with the same key for 24 hours."""
@@ -94,7 +95,8 @@ class LineApi:
             )
         except (AddressForbidden, NoAnswer) as error:
             raise LineError(error.reason, type(error).__name__) from error
-        status, result = response.status, response.json_object()
+        status = response.status
+        result = response.json_object()
         if HTTPStatus.OK <= status < HTTPStatus.MULTIPLE_CHOICES:
             return result
         # Only the message text distinguishes the monthly limit from the rate limit.

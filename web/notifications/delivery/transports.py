@@ -37,7 +37,8 @@ class Refused(Exception):
         gone: Sequence[Target] = (),
         taken: Sequence[Target] = (),
     ) -> None:
-        self.code, self.final = code, final
+        self.code = code
+        self.final = final
         self.answer = answer  # The status codes from a mail server.
         self.reached = reached  # If false, no server was reached and no attempt is counted.
         self.gone = tuple(gone)  # addresses that no longer exist
@@ -52,7 +53,8 @@ class Unreachable(Exception):
     """
 
     def __init__(self, code: str, *, over_letter: bool = False, answer: str = "") -> None:
-        self.over_letter, self.answer = over_letter, answer
+        self.over_letter = over_letter
+        self.answer = answer
         super().__init__(code)
 
 

@@ -114,9 +114,8 @@ def signer(key: Path) -> Sign:
     except ImportError as error:
         raise PushNotInstalled(error.name) from error
     try:
-        sign: Sign = Vapid02.from_pem(
-            key.read_bytes().strip()
-        ).sign  # given a name, it would make a key that is not there
+        # The file is read here because, given a file name, the library would generate a missing key.
+        sign: Sign = Vapid02.from_pem(key.read_bytes().strip()).sign
     except (OSError, ValueError, TypeError, VapidException) as error:
         raise PushNotReady(f"{key}: {type(error).__name__}") from error
     return sign

@@ -117,10 +117,12 @@ class Courier(Runner):
                         sent_count += self._hand_over(send, current, rendered, targets)
                     current = None
             self._failures[channel] = 0
-            failure_code, pause = "", dt.timedelta()
+            failure_code = ""
+            pause = dt.timedelta()
         except Unreachable as error:
             self._failures[channel] += 1
-            failure_code, pause = trouble_of(str(error), error.answer), self._pause(channel)
+            failure_code = trouble_of(str(error), error.answer)
+            pause = self._pause(channel)
             if current is not None and error.over_letter:
                 with self._engine.unit_of_work() as uow:
                     put_off(uow.session, current, failure_code, now=uow.now)
@@ -132,7 +134,8 @@ class Courier(Runner):
         # Any other error is recorded on this parcel, so that it does not block the rest.
         except Exception as error:
             self._failures[channel] += 1
-            failure_code, pause = "not_sent", self._pause(channel)
+            failure_code = "not_sent"
+            pause = self._pause(channel)
             if current is not None:
                 with self._engine.unit_of_work() as uow:
                     put_off(uow.session, current, failure_code, now=uow.now)

@@ -77,7 +77,8 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         (_("Link valid until"), until),
     ]
     facts = [(name, value) for name, value in details if value]
-    parts, subject = list(parts_of(text.body, values)), fill(text.subject, values)
+    parts = list(parts_of(text.body, values))
+    subject = fill(text.subject, values)
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -107,7 +108,8 @@ def _first_day(read: Reading, person: str) -> str:
     upcoming = coming_of(read, person, current_user.capacities)
     if upcoming is None:
         return str(_("You can start right away."))
-    day, position = weekday_date(upcoming.start), upcoming.title
+    day = weekday_date(upcoming.start)
+    position = upcoming.title
     return str(_("Your work there starts on %(day)s, as %(position)s.", day=day, position=position))
 
 

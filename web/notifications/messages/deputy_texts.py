@@ -104,7 +104,8 @@ def _as_read(read: Reading, message: Message) -> Message:
 
 def _with_substitute(read: Reading, message: Message) -> Message:
     """Add the name and capacity of a substitute who decided under an acting order."""
-    capacity, person = message.facts.get("capacity"), str(message.facts.get("by"))
+    capacity = message.facts.get("capacity")
+    person = str(message.facts.get("by"))
     if message.kind is not MessageKind.PLAN_RESULT or not capacity:
         return message
     order = read.session.get(ActingOrder, split_capacity(str(capacity))[1])
@@ -152,10 +153,17 @@ def _after_skips(read: Reading, messages: Sequence[Message]) -> list[Message]:
         ]
         if not matching_skips or message not in with_reason:
             return message
-        skipped = f"{translated(matching_skips[-1].name)}: {skipped_words(read, matching_skips[-1].people, matching_skips[-1].at)}"
+        last_skip = matching_skips[-1]
+        skipped = f"{translated(last_skip.name)}: {skipped_words(read, last_skip.people, last_skip.at)}"
         return replace(message, facts={**message.facts, "after_skip": skipped})
 
     return [add_skipped_step(message) for message in messages]
+
+
+def _describe_period(start: dt.datetime | None, end: dt.datetime | None) -> str:
+    if start is None:
+        return "–"
+    return str(_("never in force")) if start == end else period(start, end)
 
 
 def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
@@ -177,7 +185,7 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     title = str(facts.get("title") or facts.get("away_name") or "")
     kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
     capacity = acting_title(kind, title, language=language())
-    time = "–" if start is None else _("never in force") if start == end else period(start, end)
+    time = _describe_period(start, end)
     sentences = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=capacity, time=time)]
     if facts.get("own"):
         sentences = [_("You are a substitute: %(how)s, %(time)s.", how=capacity, time=time)]

@@ -146,7 +146,8 @@ def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str,
     lines = [] if layout == MESSAGE else lines_of(items)
     settings_url = _address("notification_settings.show")
     subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
-    parts, subject = list(parts_of(text.body, values)), fill(text.subject, subject_values)
+    parts = list(parts_of(text.body, values))
+    subject = fill(text.subject, subject_values)
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -218,7 +219,16 @@ def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
         (capacity for capacity in capacities if group in capacity.groups), capacities[0] if capacities else None
     )
     name = directory().names_of(read.session, [parcel.person]).get(parcel.person, "")
-    return SignedIn("", 0, 0, parcel.person, "", name, capacities, active_capacity)
+    return SignedIn(
+        token="",
+        session_id=0,
+        account_id=0,
+        person_id=parcel.person,
+        login="",
+        name=name,
+        capacities=capacities,
+        capacity=active_capacity,
+    )
 
 
 def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
@@ -318,7 +328,8 @@ def _address(endpoint: str, **values: Any) -> str:
 
 
 def _plain(parts: Sequence[Part], items: Sequence[Item], lines: Sequence[Line], url: str, settings_url: str) -> str:
-    open_label, settings_label = _("Open"), _("Your notification settings")
+    open_label = _("Open")
+    settings_label = _("Your notification settings")
     blocks = {
         "facts": "\n".join(f"{name}: {value}" for name, value in items[0].facts),
         "messages": "\n\n".join(write_plain(lines or lines_of(items))),

@@ -59,7 +59,8 @@ def say_unread(facts: Mapping[str, object], _unit: str) -> str:
         )
     if threats := number(facts, "threats"):
         return str(_("Opinions that may be threats: %(count)s. Read them now.", count=f"{threats:,}"))
-    count, day = f"{number(facts, 'count') or 0:,}", facts.get("read_by")
+    count = f"{number(facts, 'count') or 0:,}"
+    day = facts.get("read_by")
     due = weekday_date(as_day(day)) if day else "–"
     return str(_("Opinions waiting to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
 
@@ -135,7 +136,8 @@ def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
     """Describe which tasks were removed from the recipient, and how."""
-    task, other_count = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
+    task = f"“{text(facts, 'name')}”"
+    other_count = (number(facts, "count") or 1) - 1
     if other_count:
         task = ngettext(
             "%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", other_count, task=task

@@ -40,7 +40,8 @@ def name_new_task(facts: Mapping[str, object], unit: str) -> str:
 
 def say_new_task(message: Message, unit: str) -> str:
     """Return the headline of a new task followed by its due date."""
-    facts, headline = message.facts, name_new_task(message.facts, unit)
+    facts = message.facts
+    headline = name_new_task(message.facts, unit)
     due = facts.get("due")
     if isinstance(due, str):
         moment = dt.datetime.fromisoformat(due)

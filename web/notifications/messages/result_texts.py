@@ -60,7 +60,8 @@ _OF_SEVERAL: dict[str, LazyString] = {
 
 def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
     """Return the result as an email subject. `substitute` names a person who decided on the body's behalf."""
-    body, outcome = text(facts, "body"), text(facts, "outcome")
+    body = text(facts, "body")
+    outcome = text(facts, "outcome")
     if results := rows(facts.get("results")):
         sentence = ngettext(
             "%(body)s has decided on %(num)d provincial plan in your cluster.",
@@ -112,7 +113,8 @@ def _name_step(facts: Mapping[str, object], unit: str, substitute: str) -> str:
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:
     """Describe a result together with its consequences."""
-    edition, related_advice = number(facts, "edition"), text(facts, "beside")
+    edition = number(facts, "edition")
+    related_advice = text(facts, "beside")
     headline = name_result(facts, unit, who=text(facts, "substitute"))
     if results := rows(facts.get("results")):
         result_list = " · ".join(_of_one(text(facts, "body"), result) for result in results)
@@ -178,7 +180,8 @@ def _left_open(facts: Mapping[str, object]) -> str:
 
 def _owed(facts: Mapping[str, object]) -> Iterator[str]:
     """Yield what the unit has to send or answer, and by when."""
-    count, due_day = number(facts, "remarks"), day(facts, "fix_by")
+    count = number(facts, "remarks")
+    due_day = day(facts, "fix_by")
     is_postponed = text(facts, "next") == Next.NEXT_MEETING
     if due_day and not is_postponed:
         yield _("It must be handed in again by %(date)s.", date=weekday_date(due_day))

@@ -84,12 +84,18 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
     else:
         text = _say_ahead(message, today) if is_reminder else _TEXTS[message.kind](message.facts, unit)
     late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (is_reminder and _was_over(message))
+    if late:
+        icon = "exclamation-circle-fill"
+    elif message.kind is MessageKind.NEW_TASK:
+        icon = "inbox"
+    else:
+        icon = "clock"
     return Said(
         id=message.id,
         text=text,
         about=subject.title if subject is not None else "",
         kind="late" if late else "due",
-        icon="exclamation-circle-fill" if late else "inbox" if message.kind is MessageKind.NEW_TASK else "clock",
+        icon=icon,
         at=message.created_at,
         unread=message.read_at is None,
         note=say_reason(message.facts) if message.kind in WITH_A_REASON else "",
@@ -156,7 +162,9 @@ def _say_ahead(message: Message, today: dt.date | None) -> str:
 
     For example, a task that arrives with three days left is reminded of at once, and an outage delays reminders.
     """
-    facts, due, created_on = message.facts, _moment(message.facts), bangkok_date(message.created_at)
+    facts = message.facts
+    due = _moment(message.facts)
+    created_on = bangkok_date(message.created_at)
     if _was_over(message):
         return _overdue(facts, "")
     is_fresh = today in {None, created_on}
@@ -353,13 +361,15 @@ def _stuck(facts: Mapping[str, object], _unit: str) -> str:
             number=_text(facts, "edition"),
         )
         return str(broken)
-    step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
+    step = _text(facts, "name")
+    trouble = str(TROUBLES.get(_text(facts, "code"), ""))
     sentence = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
     return " ".join(filter(None, (sentence, trouble, _("Fix it under “Incidents”."))))
 
 
 def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
-    how, step = _text(facts, "how"), ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
+    how = _text(facts, "how")
+    step = ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
     if how == "returned":
         sentence = _("The case you started was sent back.")
     elif how == "cancelled":

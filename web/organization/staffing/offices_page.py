@@ -78,7 +78,9 @@ class OfficeView:
 
 def view_of(read: Reading, unit: Unit) -> OfficeView:
     """Load an office with the filter and page numbers from the query string."""
-    session, now, actor = read.session, read.now, current_user.actor
+    session = read.session
+    now = read.now
+    actor = current_user.actor
     position_codes = session.scalars(
         select(Position.code).where(Position.unit == unit.code, offered_positions(session, now))
     )

@@ -20,7 +20,9 @@ from web.core.task_forms.checks import Check
 from web.core.text.formatting import bangkok_date
 
 _YEAR: Final = dt.timedelta(days=365)
-_LONG_AGO, _FAR_AHEAD, _LONGEST = 10 * _YEAR, _YEAR, 40 * _YEAR
+_LONG_AGO = 10 * _YEAR
+_FAR_AHEAD = _YEAR
+_LONGEST = 40 * _YEAR
 
 
 def known_days(read: Reading, *, start: dt.date | None = None, end: dt.date | None = None) -> dict[str, object]:

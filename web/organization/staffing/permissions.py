@@ -43,8 +43,11 @@ def who_staffs(read: Reading, positions: Collection[str]) -> dict[str, str]:
 
 def check_position(read: Reading, position: str, *, only_reads: bool = False) -> None:
     """Require permission to change or read a position. Others get 403 whether or not the position exists."""
-    asking = read.session, current_user.actor, read.now
-    if not (POLICY.reading(*asking) if only_reads else POLICY.staffing(*asking, delegating=True))(position):
+    if only_reads:
+        is_allowed = POLICY.reading(read.session, current_user.actor, read.now)
+    else:
+        is_allowed = POLICY.staffing(read.session, current_user.actor, read.now, delegating=True)
+    if not is_allowed(position):
         abort(403)
     try:
         get_position(read.session, position)

@@ -57,7 +57,8 @@ def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
                 if kind == "order"
                 else read.session.get(Holding, int(number))
             )
-            subjects |= {term.person_id, term.position} if term is not None else set()
+            if term is not None:
+                subjects |= {term.person_id, term.position}
     return subjects
 
 

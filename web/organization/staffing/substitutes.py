@@ -34,7 +34,8 @@ def stand_ins(read: Reading, positions: Collection[str]) -> list[StandIn]:
     )
     notices = []
     for absence in absences:
-        absent, substitute = names[absence.person_id], names[absence.substitute_id]
+        absent = names[absence.person_id]
+        substitute = names[absence.substitute_id]
         if absence.valid_to is not None and absence.valid_to > max(absence.valid_from, read.now):
             dates = period(absence.valid_from, absence.valid_to)
             notices.append(

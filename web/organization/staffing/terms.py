@@ -47,7 +47,8 @@ class Term:
 
 def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]:
     """Prepare appointments and orders for display, with current ones first, then future ones, then past ones."""
-    authors, enders = authors_of(read.session, rows), enders_of(read.session, rows)
+    authors = authors_of(read.session, rows)
+    enders = enders_of(read.session, rows)
     person_ids = {row.person_id for row in rows}.union(*authors, *enders)
     names = directory().names_then(read.session, person_ids)
     terms = []
@@ -56,24 +57,29 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
         is_over = never_started or (row.valid_to is not None and row.valid_to <= read.now)
         is_order = isinstance(row, ActingOrder)
         description = order_in_words(row) if isinstance(row, ActingOrder) else row.title
-        then = row.recorded_at if is_order else row.valid_to if is_over else None
+        # Orders and past appointments show the name that the person had at the time.
+        name_date: dt.datetime | None = None
+        if is_order:
+            name_date = row.recorded_at
+        elif is_over:
+            name_date = row.valid_to
         terms.append(
             Term(
-                row.id,
-                "order" if is_order else "holding",
-                row.person_id,
-                names.shown(row.person_id, then),
-                row.position,
-                description,
-                row.valid_from,
-                row.valid_to,
-                not is_over and row.valid_from <= read.now,
-                is_over,
-                row.end_reason,
-                never_started,
-                row.ended_by is not None,
-                () if never_started else tuple(_noted(row)),
-                tuple(_by(row, author, approver, ender, names)),
+                id=row.id,
+                act="order" if is_order else "holding",
+                person_id=row.person_id,
+                person=names.shown(row.person_id, name_date),
+                position=row.position,
+                words=description,
+                start=row.valid_from,
+                end=row.valid_to,
+                now=not is_over and row.valid_from <= read.now,
+                over=is_over,
+                reason=row.end_reason,
+                never=never_started,
+                ended=row.ended_by is not None,
+                noted=() if never_started else tuple(_noted(row)),
+                by=tuple(_by(row, author, approver, ender, names)),
             )
         )
     return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
@@ -116,13 +122,13 @@ def as_corrected(rows: Sequence[Correction]) -> list[Corrected]:
     """Prepare corrections for display, formatting timestamps as dates."""
     return [
         Corrected(
-            row.what,
-            _value(row.what, row.before),
-            _value(row.what, row.after),
-            row.recorded_at,
-            row.recorded_by,
-            row.reason,
-            row.request_id,
+            what=row.what,
+            before=_value(row.what, row.before),
+            after=_value(row.what, row.after),
+            recorded_at=row.recorded_at,
+            recorded_by=row.recorded_by,
+            reason=row.reason,
+            request_id=row.request_id,
         )
         for row in rows
     ]

@@ -75,13 +75,13 @@ def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Pa
     absences = substitutions(read, [step.task_id for step in steps])
     lines = [
         DoneLine(
-            one,
-            subjects.get(one.business_key),
-            names.shown(one.actor, one.at),
-            orders[one.capacity],
-            absences.get(one.task_id, ""),
+            step=step,
+            subject=subjects.get(step.business_key),
+            who=names.shown(step.actor, step.at),
+            order=orders[step.capacity],
+            for_whom=absences.get(step.task_id, ""),
         )
-        for one in steps
+        for step in steps
     ]
     return lines, pagination
 
@@ -91,9 +91,11 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
     rejected_forms = rejected_forms or {}
     pagination = offset_page("page", count_terms(read.session, position))
     terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=pagination.offset))
-    may_appoint, (substitute_steps, steps_pagination) = may_staff(read, position), done_by_others(read, position)
+    may_appoint = may_staff(read, position)
+    substitute_steps, steps_pagination = done_by_others(read, position)
     holders = holders_at(read.session, position, read.now)
-    term_key, rules = request.form.get("which", ""), own_rules(read)
+    term_key = request.form.get("which", "")
+    rules = own_rules(read)
     return render_template(
         "staffing/position.html",
         position=position,

@@ -219,7 +219,9 @@ def _check(role: str) -> None:
 
 
 def _may(substitutes: Substitutes, other_role: str) -> May:
-    return May.OFFICE if other_role in substitutes.office else May.ABOVE if other_role in substitutes.above else May.NOT
+    if other_role in substitutes.office:
+        return May.OFFICE
+    return May.ABOVE if other_role in substitutes.above else May.NOT
 
 
 def _said(role: str, substitutes: Substitutes, start: dt.datetime | None = None) -> Said:

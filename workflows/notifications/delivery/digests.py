@@ -77,7 +77,8 @@ def pack_new_tasks(session: Session, channel: Channel, person: str, now: dt.date
     are at least `SPAN` apart.
     """
     waiting = _loose(person, channel, and_(_IS_NEW_TASK, _D.digest.is_(False)))
-    days_off, today = _days_off(session, person, now), day_of(now)
+    days_off = _days_off(session, person, now)
+    today = day_of(now)
     if not days_off.is_working(today) or now < days_off.opening(today):
         morning = _morning(session, channel, person, days_off, now)
         session.execute(update(Delivery).where(waiting).values(digest=True, due_at=morning))

@@ -94,16 +94,20 @@ def _row(instance_id: str, actor: str, kind: Happening, detail: str, now: dt.dat
 
 def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
     """Return the kind and detail to store for an event. The kind is None if nobody needs to be notified."""
-    kind, detail = _KINDS.get(type(event)), ""
+    kind = _KINDS.get(type(event))
+    detail = ""
     match event:
         case engine.events.TaskCreated(resumes=str(earlier)):
-            kind, detail = Happening.GOES_ON, earlier
+            kind = Happening.GOES_ON
+            detail = earlier
         case engine.events.TaskCompleted(outcome="return"):
-            kind, detail = Happening.SENT_BACK, event.comment or ""
+            kind = Happening.SENT_BACK
+            detail = event.comment or ""
         case engine.events.TaskCancelled(handed_on=True):
             kind = None  # The task that continues it has its own event.
         case engine.events.TaskCancelled():
-            kind, detail = Happening.LOST, _loss(Loss.WITHDRAWN, event.assignee, event.reason)
+            kind = Happening.LOST
+            detail = _loss(Loss.WITHDRAWN, event.assignee, event.reason)
         case engine.events.TaskAssigned() if (event.actor, event.reason) == (engine.SYSTEM.id, BACK_TO_AUTHOR):
             kind = None  # The author is notified of the return instead.
         case engine.events.TaskAssigned():

@@ -20,11 +20,11 @@ class Happening(StrEnum):
     OPENED = "opened"
     OFFERED = "offered"  # offered to the additional groups in `detail`
     GOES_ON = "goes_on"  # after a repair, the task continues the earlier task in `detail`
-    TAKEN = "taken"
-    HANDED_OVER = "handed_over"
-    GIVEN_BACK = "given_back"
+    TAKEN = "taken"  # claimed
+    HANDED_OVER = "handed_over"  # reassigned
+    GIVEN_BACK = "given_back"  # released
     REOPENED = "reopened"  # the closing action was undone; `detail` is the reason
-    OVER = "over"
+    OVER = "over"  # completed
     LOST = "lost"  # withdrawn or taken from its assignee; `detail` is JSON with how, from whom and why
     SENT_BACK = "sent_back"  # a task or a body's decision returned the work for changes
     REJECTED = "rejected"  # a body rejected the instance's subject; the resulting tasks show this reason

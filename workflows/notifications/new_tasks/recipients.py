@@ -171,10 +171,13 @@ class Batch:
         if not relevant_events:
             return
         last = relevant_events[-1]
-        key, (how, reason) = key_of(task.id), self._why.get((last.instance_id, last.at), (Arrival.OPENED, ""))
+        key = key_of(task.id)
+        how, reason = self._why.get((last.instance_id, last.at), (Arrival.OPENED, ""))
         match last.kind:
             case Happening.HANDED_OVER | Happening.GIVEN_BACK | Happening.REOPENED:
-                key, how, reason = key_of(task.id, last.id), _ONCE_MORE[Happening(last.kind)], last.detail
+                key = key_of(task.id, last.id)
+                how = _ONCE_MORE[Happening(last.kind)]
+                reason = last.detail
             case Happening.OFFERED:
                 added_groups = last.detail.split(",")
                 people = {person: group for person, group in people.items() if group in added_groups}
@@ -185,7 +188,8 @@ class Batch:
                 people = {person: group for person, group in people.items() if person not in already_notified}
             case Happening.LED_TO:
                 has_claimed = task.assignee == last.actor and task.claimed_at is not None
-                people = {} if has_claimed else {last.actor: people[last.actor]} if last.actor in people else {}
+                is_pending = not has_claimed and last.actor in people
+                people = {last.actor: people[last.actor]} if is_pending else {}
         by = None if last.actor == SYSTEM.id else last.actor
         for person, group in people.items():
             if person != last.actor or last.kind == Happening.LED_TO:
@@ -201,7 +205,8 @@ class Batch:
 
     def _go_on(self, earlier: int, task_id: str, people: Mapping[str, str]) -> set[str]:
         """Point an earlier task's notifications to the task that continues it, and return their recipients."""
-        session, earlier_key = self._uow.session, key_of(str(earlier))
+        session = self._uow.session
+        earlier_key = key_of(str(earlier))
         self._carried_on.add(earlier)
         is_about_earlier = or_(_N.key == earlier_key, and_(_N.task_id == earlier, ARRIVED))
         notifications = session.execute(

@@ -41,7 +41,8 @@ def notices_of_losses(
     """
     by_action: dict[tuple[str, dt.datetime, str], list[Lost]] = {}
     for person, removal in _whose(uow.session, removals):
-        by_action.setdefault((person, removal[0].at, removal[0].actor), []).append(removal)
+        event, _task, _candidates = removal
+        by_action.setdefault((person, event.at, event.actor), []).append(removal)
     already_informed = {*led_on, *_told_of_results(uow.session, by_action)}
     return [
         _notice(uow, person, group)

@@ -68,7 +68,8 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
     """Send notifications for positions that have lost their last available holder while tasks are waiting."""
     from engine import TaskFilter
 
-    session, now = uow.session, uow.now
+    session = uow.session
+    now = uow.now
     holders = holders_of_any(session, set(positions), now)
     closed = closed_among(session, {holder.person for holder in holders})
     with_closed_account = {holder.position for holder in holders if holder.person in closed}

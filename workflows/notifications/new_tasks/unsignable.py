@@ -50,7 +50,9 @@ def unsignable(uow: UnitOfWork) -> list[Task]:
     tasks_by_id: dict[str, Task] = {}
     after = ""
     while groups := uow.tasks.waiting_groups(limit=_PAGE, after=after):
-        signing, last, after = [group for group in groups if signs([group])], None, groups[-1]
+        signing = [group for group in groups if signs([group])]
+        last = None
+        after = groups[-1]
         criteria = TaskFilter(candidate_groups=signing, unassigned=True)
         while signing and (tasks := uow.tasks.find(criteria, limit=_PAGE, after=last)):
             tasks_by_id |= {task.id: task for task in unsignable_among(uow, tasks)}

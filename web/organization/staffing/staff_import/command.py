@@ -74,13 +74,15 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        rules, content = StaffingRules(uow), load_staff(self._list(uow).content)
+        rules = StaffingRules(uow)
+        content = load_staff(self._list(uow).content)
         proposal = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
         return rules.import_actions(proposal)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
-        stored, preview = self._list(uow), self.preview
+        stored = self._list(uow)
+        preview = self.preview
         seen_preview = (
             Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
         )

@@ -33,7 +33,8 @@ class StaffReader(TableReader):
     kinds = (ImportKind.STAFF.value,)
 
     def __init__(self, province: str, name: str) -> None:
-        self.province, self.name = province, name
+        self.province = province
+        self.name = name
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
@@ -101,7 +102,8 @@ def as_options(choice: Choice, reason: str = "") -> dict[str, object]:
 
 def choose(kept: StoredImport, choice: Choice, *, now: dt.datetime, reason: str = "") -> None:
     """Store the answers, the selected rows and the reason."""
-    kept.options, kept.changed_at = dump(as_options(choice, reason)), now
+    kept.options = dump(as_options(choice, reason))
+    kept.changed_at = now
 
 
 def stored_report(outcome: Mapping[str, Any]) -> Report | None:

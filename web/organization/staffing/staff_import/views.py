@@ -140,7 +140,8 @@ class StaffImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ImportStaffList | None:
-        form, before = request.form, choice_of(stored)
+        form = request.form
+        before = choice_of(stored)
         self.save_draft(uow, stored)
         choice = choice_of(stored)
         if form.get("act") != "take":
@@ -150,7 +151,13 @@ class StaffImporter(TableImporter):
             return None
         preview = Preview(Selection.of(before), form.get("seen", ""), day_of(uow.now))
         return ImportStaffList(
-            self.province, stored.id, Selection.of(choice), "", preview, stored.name, stored.revision
+            province=self.province,
+            list_id=stored.id,
+            selection=Selection.of(choice),
+            reason="",
+            preview=preview,
+            file_name=stored.name,
+            revision=stored.revision,
         )
 
     @override

@@ -24,7 +24,10 @@ from workflows.organization.staffing.people import UndoDeparture
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.term_commands import UndoAppointment, UndoEnd
 
-CORRECT, GO_ON, CALL_OFF, RETURN = "term", "go_on", "call_off", "return"
+CORRECT = "term"
+GO_ON = "go_on"
+CALL_OFF = "call_off"
+RETURN = "return"
 ACTS: Final = frozenset({CORRECT, GO_ON, CALL_OFF, RETURN})
 
 

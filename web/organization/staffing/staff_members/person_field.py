@@ -38,7 +38,8 @@ from workflows.organization.roles import split_group
 from workflows.organization.staffing.appointments import Candidate
 from workflows.organization.staffing.preview import StaffingCommand
 
-LEAVES, KEEPS = "leaves", "keeps"
+LEAVES = "leaves"
+KEEPS = "keeps"
 OTHER = "other"
 _KNOWN: Final = Group(_l("Somebody who is in the register"))
 _NEW: Final = Group(_l("Or a new person"))

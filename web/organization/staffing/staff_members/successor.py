@@ -129,7 +129,8 @@ def follow(position: str) -> str | tuple[str, int] | Response:
 
 @converts("staffing.follow")
 def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    position, after = stored_form.arguments["position"], _holding_id(stored_form.fields)
+    position = stored_form.arguments["position"]
+    after = _holding_id(stored_form.fields)
     leaving = _holder(uow, position, after)
     if after is not None and leaving is None:
         raise RequestOutdated

@@ -156,10 +156,8 @@ def _hints(
     }
     if appointment is not None:
         actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
-        actions[GO_ON], actions[CALL_OFF] = (
-            rules.undo_end_actions(appointment),
-            rules.undo_appointment_actions(appointment),
-        )
+        actions[GO_ON] = rules.undo_end_actions(appointment)
+        actions[CALL_OFF] = rules.undo_appointment_actions(appointment)
     return {form: " ".join(names) for form, names in actions.items()}
 
 
